@@ -162,16 +162,13 @@ def build_standing_items(lines: str, previous_meeting: str) -> tuple[StandingIte
     ``previous_meeting`` names the meeting whose minutes are to be filed, if known; see
     ``format_meeting_dates``.
     """
-    headings = [line.strip() for line in lines.splitlines() if line.strip()]
-    return tuple(_build_standing_item(heading, previous_meeting) for heading in headings)
-
-
-def _build_standing_item(heading: str, previous_meeting: str) -> StandingItem:
-    """Build a standing item, deriving its part, kind and proposal from the heading."""
-    standing = classify_standing_heading(heading)
-    is_information = standing is StandingPart.NONE and heading.casefold().startswith(("inform", "rapport"))
-    kind = ItemKind.INFORMATION if is_information else STANDING_KINDS.get(standing, ItemKind.DECISION)
-    return StandingItem(heading, standing, kind, default_proposal(standing, previous_meeting))
+    items = []
+    for heading in filter(None, map(str.strip, lines.splitlines())):
+        standing = classify_standing_heading(heading)
+        is_information = standing is StandingPart.NONE and heading.casefold().startswith(("inform", "rapport"))
+        kind = ItemKind.INFORMATION if is_information else STANDING_KINDS.get(standing, ItemKind.DECISION)
+        items.append(StandingItem(heading, standing, kind, default_proposal(standing, previous_meeting)))
+    return tuple(items)
 
 
 def default_proposal(standing: StandingPart, previous_meeting: str) -> tuple[str, ...]:

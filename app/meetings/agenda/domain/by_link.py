@@ -1,6 +1,6 @@
 """Which parts of a summons are readable without login, and how long (O3, GDPR). Pure."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
@@ -48,25 +48,22 @@ def redact_summons(context: Mapping[str, Any], withheld: Withheld) -> dict[str, 
     The list of changes and the table of applications draw on items and annexes, so they are removed too.
     """
 
-    def redact_annexes(listed_annexes: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
-        return [
-            {"nr": annex["nr"], "text": f"Bilaga {annex['nr']}, {_LOGIN_REQUIRED_TEXT}"}
-            if annex.get("sha256") in withheld.files
-            else annex
-            for annex in listed_annexes
-        ]
+    def redact_annex(annex: Mapping[str, str]) -> Mapping[str, str]:
+        if annex.get("sha256") in withheld.files:
+            return {"nr": annex["nr"], "text": f"Bilaga {annex['nr']}, {_LOGIN_REQUIRED_TEXT}"}
+        return annex
 
     def redact_item(item: Mapping[str, Any]) -> dict[str, Any]:
         if item["id"] in withheld.items:
             emptied = {name: type(value)() for name, value in item.items()}
             public_fields = {name: item.get(name) for name in _NEVER_WITHHELD_KEYS}
             return emptied | public_fields | {"rubrik": f"Ärendet {_LOGIN_REQUIRED_TEXT}"}
-        return {**item, "bilagor": redact_annexes(item["bilagor"])}
+        return {**item, "bilagor": [redact_annex(annex) for annex in item["bilagor"]]}
 
     return {
         **context,
         "andringar": [] if withheld else context.get("andringar", []),
         "ansokningar": [] if withheld else context.get("ansokningar", []),
         "arenden": [redact_item(item) for item in context.get("arenden", ())],
-        "ovriga_bilagor": redact_annexes(context.get("ovriga_bilagor", ())),
+        "ovriga_bilagor": [redact_annex(annex) for annex in context.get("ovriga_bilagor", ())],
     }

@@ -48,12 +48,15 @@ def describe_changes(
 
     ``reasons`` says, by case number, why an item is gone.
     """
-    return [
+    sentences = [
         *_describe_time_changes(old.get("tid", {}), new.get("tid", {})),
         *_describe_item_changes(old, new, reasons or {}, is_old_secret=is_old_secret),
         *_describe_convened_changes(old, new),
-        *_describe_annex_changes(old, new),
     ]
+    key = "ovriga_bilagor"  # the annexes that belong to no item
+    if key in old and key in new and old[key] != new[key]:
+        sentences.append("Bilagorna utan ärende är ändrade.")
+    return sentences
 
 
 def only_convened_changed(old: Context, new: Context) -> bool:
@@ -134,13 +137,6 @@ def _inflect_changed(parts: Sequence[str]) -> str:
 def _describe_convened_changes(old: Context, new: Context) -> Iterable[str]:
     if any(old.get(name) != new.get(name) for name in _CONVENED_KEYS):
         yield "Listan över kallade är ändrad."
-
-
-def _describe_annex_changes(old: Context, new: Context) -> Iterable[str]:
-    """Yield a sentence if the annexes that belong to no item have changed."""
-    key = "ovriga_bilagor"
-    if key in old and key in new and old[key] != new[key]:
-        yield "Bilagorna utan ärende är ändrade."
 
 
 def mark_items(context: Context, marks: Mapping[int, str]) -> dict[str, Any]:

@@ -160,10 +160,9 @@ def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
     rows = db.fetch_tuples(session, _select_summonses(meeting_id=meeting_id))
     summons_rows = []
     for _, group in groupby(rows, key=lambda row: row.id):
-        first_row, *other_rows = group
-        recipient_rows = [row for row in (first_row, *other_rows) if row.person_id is not None]
-        recipients = tuple(db.from_row(RecipientRow, row) for row in recipient_rows)
-        summons_rows.append(db.from_row(SummonsRow, first_row, recipients=recipients))
+        own_rows = list(group)
+        recipients = tuple(db.from_row(RecipientRow, row) for row in own_rows if row.person_id is not None)
+        summons_rows.append(db.from_row(SummonsRow, own_rows[0], recipients=recipients))
     return tuple(summons_rows)
 
 

@@ -38,14 +38,6 @@ _COPIED = "Ärendena är kopierade. Läs igenom dem."
 _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 
-def _map_item_summaries(meeting: Meeting, items: Sequence[queries.ItemRow]) -> dict[int, str]:
-    """Return each item's one-line summary (planned time and contents) by item id."""
-    times = format_starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
-    return {
-        row.id: ", ".join(_iter_summary_parts(row, start_time)) for row, start_time in zip(items, times, strict=True)
-    }
-
-
 def _iter_summary_parts(item: queries.ItemRow, start_time: str) -> Iterator[str]:
     """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", whichever apply."""
     if start_time:
@@ -103,8 +95,12 @@ def order(day: date) -> ViewResponse:
         rows = item_queries.load_agenda(db.session(), meeting.id)
         if dragged and [row.id for row in rows] != page_order:
             return jsonify(error=409), 409  # the browser reloads the page
-        notes = _map_item_summaries(meeting, rows)
-        return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
+        times = format_starting_times(meeting.starts_at, [row.details.planned_minutes for row in rows])
+        summaries = {
+            row.id: {"number": row.label, "note": ", ".join(_iter_summary_parts(row, start_time))}
+            for row, start_time in zip(rows, times, strict=True)
+        }
+        return jsonify(rows=summaries)
     moved_id = int(number) if number.isdigit() else moved_id
     _announce_position(meeting, moved_id)
     return sheet.redirect_to_row(day, moved_id)

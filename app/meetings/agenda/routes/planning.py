@@ -1,6 +1,7 @@
 """Routes to plan, edit and cancel meetings, and for waiting and removed matters."""
 
 from datetime import date
+from itertools import chain
 from typing import Any
 from zlib import crc32
 
@@ -241,22 +242,18 @@ _WAITING = "/<day:day>/dagordning/vantar"
 
 def list_waiting_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
     """Build the agenda page's rows for waiting matters, then for cases ready for the board."""
-    rows = queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
-    elections = [
-        {
-            "act": f"elect:{office}",
-            "heading": vacant_offices.format_heading(office),
-            "notes": [f"Styrelsen saknar {office.word}"],
-            "due": True,
-        }
-        for office in vacant_offices.list_offices_to_elect(session, meeting)
-    ]
-    return [
-        *elections,
-        *(_build_waiting_row(matter, meeting.day) for matter in rows if not matter.record_id),
-        *list_record_rows(rows),
-        *_list_ready_case_rows(session, meeting),
-    ]
+    matters = queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
+    rows: list[dict[str, Any]] = []
+    for office in vacant_offices.list_offices_to_elect(session, meeting):
+        heading, notes = vacant_offices.format_heading(office), [f"Styrelsen saknar {office.word}"]
+        rows.append({"act": f"elect:{office}", "heading": heading, "notes": notes, "due": True})
+    rows += [_build_waiting_row(matter, meeting.day) for matter in matters if not matter.record_id]
+    rows += list_record_rows(matters)
+    if meeting.body.kind is BodyKind.BOARD:  # the cases that other packages report as ready for it
+        notes = ["Klart för styrelsen"]
+        for case in chain.from_iterable(register_hooks.matters_waiting(session)):
+            rows.append({"act": f"case:{case.case_id}", "heading": case.heading, "notes": notes, "lacks": case.lacks})
+    return rows
 
 
 def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
@@ -276,22 +273,6 @@ def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
         "later": until is not None and until > day,
         "may_drop": matter.reason is not WaitingReason.NOTIFICATION,
     }
-
-
-def _list_ready_case_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
-    """Build rows for the cases that other packages report as ready for the board."""
-    if meeting.body.kind is not BodyKind.BOARD:
-        return []
-    return [
-        {
-            "act": f"case:{matter.case_id}",
-            "heading": matter.heading,
-            "notes": ["Klart för styrelsen"],
-            "lacks": matter.lacks,
-        }
-        for matters in register_hooks.matters_waiting(session)
-        for matter in matters
-    ]
 
 
 @routes.pages.post(_WAITING)

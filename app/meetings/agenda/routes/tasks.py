@@ -91,24 +91,15 @@ def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
     stopped = map_stopped_emails(session, meeting) if unreached else {}
     bounced = map_bounced_emails(session, meeting) if unreached else {}
     moved = [person for person in unreached if person.person_id not in stopped | bounced]
+    returned = [person for person in unreached if person.person_id in bounced]
     texts = [f"Skicka kallelsen till {person.name}, som har ny e-postadress" for person in moved]
-    texts += [
-        f"Skicka kallelsen på nytt till {person.name}: den kom i retur"
-        for person in unreached
-        if person.person_id in bounced
-    ]
+    texts += [f"Skicka kallelsen på nytt till {person.name}: den kom i retur" for person in returned]
     if count := sum(person.person_id in stopped for person in unreached):
         people = pluralize(count, "en person", "personer")
         texts.append(f"Skicka kallelsen på nytt till {people}: en sekretessmarkering stoppade den")
-    return [
-        Task(
-            text=text,
-            href=url_for("meetings.summons", day=meeting.day),
-            due=clock.today(),
-            rule=f"Kallelsen till sammanträdet {ui.long_date(meeting.day)} har inte nått fram",
-        )
-        for text in texts
-    ]
+    href = url_for("meetings.summons", day=meeting.day)
+    rule = f"Kallelsen till sammanträdet {ui.long_date(meeting.day)} har inte nått fram"
+    return [Task(text=text, href=href, due=clock.today(), rule=rule) for text in texts]
 
 
 def list_reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

@@ -197,17 +197,11 @@ def _list_missing(
         return panel_lacks
     facts = answers.add_answers(db.session(), whole.meeting.id, parts.build_agenda_facts(whole, summons_days))
     agenda_lacks = parts.add_fix_links(whole.meeting, journey.check_before_meeting(facts))
-    return [*_list_unnotified_warnings(whole.meeting), *_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
-
-
-def _list_unnotified_warnings(meeting: Meeting) -> list[PanelLack]:
-    if not map_unnotified_recipients(db.session(), meeting):
-        return []
-    return [
-        PanelLack(
-            "Alla har inte fått besked om ändringen. Meddela dem", url_for("meetings.tell", day=meeting.day), "late"
-        )
-    ]
+    lacks = []
+    if map_unnotified_recipients(db.session(), whole.meeting):
+        href = url_for("meetings.tell", day=whole.meeting.day)
+        lacks.append(PanelLack("Alla har inte fått besked om ändringen. Meddela dem", href, "late"))
+    return [*lacks, *_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
 
 
 def _list_undelivered_warnings(whole: MeetingWhole) -> list[PanelLack]:

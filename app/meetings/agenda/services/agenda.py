@@ -99,16 +99,11 @@ def _add_previous_minutes_item(
     items = item_queries.list_item_entities(session, meeting.id)
     charter = settings_queries.get_charter(session)
     standing_items = agenda.build_standing_items(charter.fixed_items, previous_name)
-    standing_index = next(
-        (
-            n
-            for n, standing_item in enumerate(standing_items)
-            if standing_item.standing is domain.StandingPart.PREVIOUS_MINUTES
-        ),
-        None,
-    )
-    if standing_index is None or any(item.standing is domain.StandingPart.PREVIOUS_MINUTES for item in items):
+    previous_minutes = domain.StandingPart.PREVIOUS_MINUTES
+    standing_parts = [standing_item.standing for standing_item in standing_items]
+    if previous_minutes not in standing_parts or any(item.standing is previous_minutes for item in items):
         return
+    standing_index = standing_parts.index(previous_minutes)
     earlier_headings = {standing_item.heading for standing_item in standing_items[:standing_index]}
     insert_after = max((n for n, item in enumerate(items, start=1) if item.heading in earlier_headings), default=0)
     for position, item in enumerate(items, start=1):
@@ -230,15 +225,9 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     previous_name = map_previous_meeting_names(session, meeting.body_id)[meeting]
     fixed_items = agenda.build_standing_items(charter.fixed_items, previous_name)
     if not previous_name and meeting.body.kind is not BodyKind.BOARD:
-        fixed_items = tuple(
-            standing_item
-            for standing_item in fixed_items
-            if standing_item.standing is not domain.StandingPart.PREVIOUS_MINUTES
-        )
-    session.add_all(
-        build_standing_item_entity(meeting, position, standing_item)
-        for position, standing_item in enumerate(fixed_items, start=1)
-    )
+        fixed_items = tuple(item for item in fixed_items if item.standing is not domain.StandingPart.PREVIOUS_MINUTES)
+    for position, standing_item in enumerate(fixed_items, start=1):
+        session.add(build_standing_item_entity(meeting, position, standing_item))
     session.flush()
 
 

@@ -16,7 +16,7 @@ from app.meetings.agenda.domain import OPENED, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services.agenda import changing_annexes, ensure_agenda_open, next_annex_number
-from app.meetings.agenda.services.marks import keep_annex_mark
+from app.meetings.agenda.services.marks import keep_on_files
 
 _record_audit = audit_log.Recorder("agenda")
 
@@ -118,7 +118,7 @@ def renew_annex(session: Session, *, actor: Actor | None, meeting: Meeting, anne
     """Give an annex another stored file. It keeps its number, its mark and the references to it."""
     if annex.file_version_id != file_version_id:
         ensure_agenda_open(session, actor, meeting)
-        keep_annex_mark(session, annex)
+        keep_on_files(session, annex)
         annex.file_version_id = file_version_id
         _audit_annex(session, actor, meeting, annex, "annex_renewed", "bytte ut")
 
@@ -221,7 +221,7 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
     _require_annexes_open(session, actor, meeting)
     annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
     annex_leaving(session, annex)
-    keep_annex_mark(session, annex)
+    keep_on_files(session, annex)
     with changing_annexes(session, meeting):
         session.delete(annex)
     _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")

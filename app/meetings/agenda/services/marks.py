@@ -106,14 +106,9 @@ def _save_marks_for_next_item(session: Session, item: AgendaItem) -> None:
         session.add_all(LeftMark(**owner, **mark._asdict()) for owner in owners)
 
 
-def keep_annex_mark(session: Session, annex: Annex) -> None:
-    """Copy an annex's mark to its file and to the summonses that list it. Call this before removing the annex."""
-    _keep_on_files(session, annex)
-
-
 def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]) -> None:
     """Copy the marks of an item and its annexes to their files, copies and matters. Call this before removing it."""
-    provision = _keep_on_files(session, item)
+    provision = keep_on_files(session, item)
     copy_ids = select(ItemCopy.agenda_item_id).where(ItemCopy.original_id == item.id)
     copies = session.scalars(select(AgendaItem).where(AgendaItem.id.in_(copy_ids))).all()
     open_copies = [copy for copy in copies if copy.meeting.state in AGENDA_OPEN]
@@ -125,11 +120,14 @@ def keep_item_marks(session: Session, item: AgendaItem, annexes: Iterable[Annex]
     if not has_moved:
         _save_marks_for_next_item(session, item)
     for annex in annexes:
-        _keep_on_files(session, annex)
+        keep_on_files(session, annex)
 
 
-def _keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
-    """Mark the files of the summonses and annexes that are secret through this row. Return the provision, or ""."""
+def keep_on_files(session: Session, row: AgendaItem | Annex) -> str:
+    """Mark the files of the summonses and annexes that are secret through this row. Return the provision, or "".
+
+    Call this before removing the row.
+    """
     provision = secrecy.find_provision(session, row)
     if not provision:
         return ""

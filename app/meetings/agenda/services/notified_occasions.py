@@ -30,13 +30,11 @@ def store_before_change(session: Session, meeting: Meeting) -> None:
 
 def mark_notified(session: Session, meeting: Meeting, channels: Iterable[Channel]) -> None:
     """Record that these channels have been notified of the meeting's present time and place."""
+    deletion = delete(NotifiedOccasion).filter_by(meeting_id=meeting.id)
     for audience, is_emailed in channels:
         if audience is Audience.APPLICANTS:
             # No row means up to date, which is also right for people who apply later and see the day in Klubba.
-            statement = delete(NotifiedOccasion).filter_by(
-                meeting_id=meeting.id, audience=audience, is_emailed=is_emailed
-            )
-            session.execute(statement)
+            session.execute(deletion.filter_by(audience=audience, is_emailed=is_emailed))
         else:
             _store(session, meeting, (audience, is_emailed), get_present_occasion(meeting))
 

@@ -7,8 +7,6 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import RecordDirection
 from app.association.register.services import records as register_records
-from app.documents.files import services as files
-from app.documents.kinds import KALLELSE
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -21,7 +19,7 @@ from app.meetings.agenda.queries import agenda, sending
 from app.meetings.agenda.services import notified_occasions
 from app.meetings.agenda.services.agenda import begin_agenda, transition_meeting
 from app.meetings.agenda.services.replying import ask_again
-from app.meetings.agenda.services.summoning import freeze_item_numbers, summons_sent
+from app.meetings.agenda.services.summoning import freeze_document, summons_sent
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -60,17 +58,7 @@ def record_outside_summons(
         sentence=f"registrerade att kallelsen skickades {outside.text}",
     )
     version = newest.version + 1 if newest else 1
-    file = files.render_and_store(
-        session,
-        KALLELSE,
-        context,
-        actor=actor,
-        filename=documents.summons_filename(meeting, version),
-        mark=files.mark_version(context, version),
-        title=f"Kallelse {meeting.day.text}",
-        after=previous.file_version if previous else None,
-    )
-    freeze_item_numbers(session, context)
+    file = freeze_document(session, actor, meeting, context, version, previous)
     summons = _store_outside_summons(session, actor, meeting, outside, newest, file)
     notified_occasions.on_summoned(session, meeting)
     ask_again(session, meeting)

@@ -71,10 +71,8 @@ def editing_text(session: Session, item: AgendaItem, wording: Wording, shown: Nu
         yield edited
     except EditConflict as conflict:
         if shown is not None:
-            mine, theirs = (
-                _map_texts(edited.wording, wording),
-                _map_texts(stored.wording, stored.as_shown(shown).wording),
-            )
+            mine = _map_texts(edited.wording, wording)
+            theirs = _map_texts(stored.wording, stored.as_shown(shown).wording)
             conflict.fields = tuple(
                 (name, label, mine.get(my_text, my_text), theirs.get(their_text, their_text))
                 for name, label, my_text, their_text in conflict.fields

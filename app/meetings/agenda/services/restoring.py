@@ -90,11 +90,8 @@ def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: Audit
     annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     marks.follow_marks(session, item, is_new=False)
     if "order" in details:
-        order = [
-            other_item.id
-            for other_item in item_queries.list_item_entities(session, meeting.id)
-            if other_item is not item
-        ]
+        items = item_queries.list_item_entities(session, meeting.id)
+        order = [other_item.id for other_item in items if other_item is not item]
         ids_above = details["order"][: details["order"].index(details["item_id"])]
         order.insert(max((order.index(n) + 1 for n in ids_above if n in order), default=0), item.id)
         agenda.order_items(session, actor=actor, meeting=meeting, order=order)

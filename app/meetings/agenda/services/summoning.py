@@ -91,12 +91,8 @@ def compute_audience(
     only_people_changed = changes.only_convened_changed(newest.data, context)
     if not only_people_changed or not (added or removed):
         return SummonsAudience(tuple(convenees), (), removed, new_ids)
-    return SummonsAudience(
-        added,
-        tuple(previous_recipients[person_id] for person_id in previous_recipients if person_id in current_ids),
-        removed,
-        new_ids,
-    )
+    already_summoned = tuple(row for row in previous_recipients.values() if row.person_id in current_ids)
+    return SummonsAudience(added, already_summoned, removed, new_ids)
 
 
 def drop_leavers(session: Session, audience: SummonsAudience) -> SummonsAudience:
@@ -125,11 +121,8 @@ def _carry_over_recipients(session: Session, summons: Summons, recipients: Itera
     """Copy unaffected recipients to the new summons, with their e-mail and opening time."""
     for row in recipients:
         session.add(_build_recipient(summons, row, row.outbox_message_id))
-        person_id = row.person_id
-        read_at = sending.find_opened_at(session, summons_id=row.summons_id, person_id=person_id)
-        if read_at is not None:
-            opening = SummonsOpening(summons_id=summons.id, person_id=person_id, first_at=read_at)
-            session.add(opening)
+        if read_at := sending.find_opened_at(session, summons_id=row.summons_id, person_id=row.person_id):
+            session.add(SummonsOpening(summons_id=summons.id, person_id=row.person_id, first_at=read_at))
     session.flush()
 
 
@@ -183,17 +176,7 @@ def send_summons(
     lines = outgoing.accept_own_lines(session, actor, own_lines, about=[meeting], is_emailed=is_emailed)
     version = (newest.version if newest else 0) + 1
     _transition_to_summoned(session, actor, meeting, context, audience, late=late)
-    file = files.render_and_store(
-        session,
-        KALLELSE,
-        context,
-        actor=actor,
-        filename=documents.summons_filename(meeting, version),
-        title=f"Kallelse {meeting.day.text}",
-        mark=files.mark_version(context, version),
-        after=previous_summons.file_version if previous_summons else None,
-    )
-    freeze_item_numbers(session, context)
+    file = freeze_document(session, actor, meeting, context, version, previous_summons)
     kind = SummonsKind.REVISED if previous_summons else SummonsKind.FIRST
     summons = _create_summons(session, actor, meeting, kind, version, audience.letters, file=file, late=late)
     _approve_findings(session, actor, meeting, context, release_reason, unseen_files)
@@ -325,14 +308,33 @@ def _transition_to_summoned(
     transition_meeting(session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence)
 
 
-def freeze_item_numbers(session: Session, context: dict[str, Any]) -> None:
-    """Store each item's number as sent, without bumping its version: it is no edit conflict."""
+def freeze_document(
+    session: Session,
+    actor: Actor | None,
+    meeting: Meeting,
+    context: dict[str, Any],
+    version: int,
+    previous_summons: Summons | None,
+) -> FileVersion:
+    """Store the summons's document, and each item's number as sent."""
+    file = files.render_and_store(
+        session,
+        KALLELSE,
+        context,
+        actor=actor,
+        filename=documents.summons_filename(meeting, version),
+        title=f"Kallelse {meeting.day.text}",
+        mark=files.mark_version(context, version),
+        after=previous_summons.file_version if previous_summons else None,
+    )
+    # Without bumping the item's version: it is no edit conflict.
     for item in context["arenden"]:
         session.execute(
             update(AgendaItem)
             .where(AgendaItem.id == item["id"], AgendaItem.sent_as != item["nr"])
             .values(sent_as=item["nr"])
         )
+    return file
 
 
 def _create_summons(
@@ -418,9 +420,9 @@ def _send_to_recipients(
     own_links = by_link.map_personal_links(session, meeting) if summons.file_version_id else {}
     for person in people:
         message = None
-        personal_email = (
-            replace(summons_email, kind=SummonsKind.FIRST) if person.person_id in new_ids else summons_email
-        )
+        personal_email = summons_email
+        if person.person_id in new_ids:
+            personal_email = replace(personal_email, kind=SummonsKind.FIRST)
         if person.person_id in own_links:
             personal_email = replace(personal_email, link=own_links[person.person_id], own_link=True)
         if person.email:
