@@ -188,6 +188,9 @@ def _is_item_text(line: _Line, following: _Line | None, above: PastedItem) -> bo
     is_before_clause = following is not None and following.text.startswith(("att ", "att\t"))
     if is_before_clause and above.clauses:
         return False
+    is_wrapped = following is not None and following.text[0].islower() and len(line.text) >= _SHORTEST_WRAPPED_LINE
+    if is_wrapped and not (is_before_clause or above.clauses):
+        return True
     if (is_before_clause or _ABBREVIATION_END.search(line.text)) and not _WHOLE_SENTENCE.search(line.text):
         return False
     return _is_sentence(line.text)

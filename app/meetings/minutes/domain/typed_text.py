@@ -53,12 +53,11 @@ _NO_RECUSAL = re.compile(
 _DECLARED_RECUSAL = re.compile(
     r"\b(?:anmäl(?:er|de|t|s|des) (?:sig )?|på grund av |p\.?g\.?a\.? |är |var )jäv", re.IGNORECASE
 )
-_FIRST_WORD = re.compile(r"\W*(?:att\s+)?(\w*)")
-_SOURCE_BY_VERB = {
-    "bordlägga": ClauseSource.TABLING,
-    "återremittera": ClauseSource.REFERRAL,
-    "uppdra": ClauseSource.ASSIGNMENT,
-    "uppdraga": ClauseSource.ASSIGNMENT,
+_OPENING = re.compile(r"\W*(?:att\s+)?(.*)", re.DOTALL)
+_OPENINGS_BY_SOURCE = {
+    ClauseSource.TABLING: re.compile(r"bordlägga\b"),
+    ClauseSource.REFERRAL: re.compile(r"återremittera\b"),
+    ClauseSource.ASSIGNMENT: re.compile(r"uppdra(?:ga)?\b|ge .{1,120} i uppdrag\b"),
 }
 _CITED_NUMBER = re.compile(r"§\s?(\d+)")
 _CHAIR = re.compile(r"\b(vice )?ordföranden?\b", re.IGNORECASE)
@@ -96,7 +95,8 @@ def list_unrecorded_outcomes(decision: Decision) -> list[tuple[Clause, ClauseSou
     }
     found = []
     for clause in dict.fromkeys(decision.clauses):
-        source = _SOURCE_BY_VERB.get(_FIRST_WORD.findall(clause.text.casefold())[0])
+        words = _OPENING.findall(clause.text.casefold())[0]
+        source = next((each for each, opening in _OPENINGS_BY_SOURCE.items() if opening.match(words)), None)
         if source is None or source in recorded:
             continue
         # An uppdrag replaces the typed att-sats that it is entered from, but a motion's words stay beside it.

@@ -290,3 +290,11 @@ def test_only_a_whole_sentence_before_an_att_sats_is_the_text_of_the_heading_abo
         (lines[1], [], ["anmäla två ledamöter"]),
         (lines[3], [lines[4]], ["upphandla en hemsida"]),
     ]
+
+
+def test_a_wrapped_sentence_is_the_text_of_the_heading_above():
+    text = "Förbundschefen redovisar en sammanfattning av mötet med lokala\nsamverkansgruppen."
+
+    (item,) = read_agenda(f"Avtal\n{text}\nStyrelsen föreslås besluta:\natt godkänna avtalet")
+
+    assert (item.heading, item.notes, item.clauses) == ("Avtal", [text.replace("\n", " ")], ["godkänna avtalet"])

@@ -1,8 +1,11 @@
-"""Which typed sentences describe something that the attendance lacks."""
+"""Which typed sentences describe something that the attendance or the decision lacks."""
+
+import pytest
 
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain.terms import ChangeKind
-from app.meetings.minutes.domain.typed_text import list_unrecorded_events
+from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.terms import ChangeKind, ClauseSource
+from app.meetings.minutes.domain.typed_text import list_unrecorded_events, list_unrecorded_outcomes
 from tests.unit.meetings.minutes.people import KARIN, VICE, board, change, minutes, paragraph, person
 
 
@@ -20,3 +23,18 @@ def test_a_recusal_that_is_declared_at_the_opening_may_be_recorded_at_any_paragr
 
 def test_the_vice_chair_is_recognised_by_the_title():
     assert list_named_ids(minutes(board()), "Vice ordföranden anmäler jäv.") == [VICE]
+
+
+@pytest.mark.parametrize(
+    ("clause", "sources"),
+    [
+        ("uppdra åt LSG att kartlägga behovet", [ClauseSource.ASSIGNMENT]),
+        ("ge LSG i uppdrag att kartlägga behovet", [ClauseSource.ASSIGNMENT]),
+        ("ge LSG ett bidrag", []),
+        ("godkänna redovisningen av ett uppdrag", []),
+    ],
+)
+def test_a_commission_is_recognised_in_both_its_usual_wordings(clause, sources):
+    decision = compute_decision(minutes(board()), paragraph(1, clauses=(clause,)))
+
+    assert [source for _, source in list_unrecorded_outcomes(decision)] == sources
