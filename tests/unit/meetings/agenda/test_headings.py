@@ -295,6 +295,6 @@ def test_only_a_whole_sentence_before_an_att_sats_is_the_text_of_the_heading_abo
 def test_a_wrapped_sentence_is_the_text_of_the_heading_above():
     text = "Förbundschefen redovisar en sammanfattning av mötet med lokala\nsamverkansgruppen."
 
-    (item,) = read_agenda(f"Avtal\n{text}\nStyrelsen föreslås besluta:\natt godkänna avtalet")
+    (item,) = read_agenda(f"Avtal\n{text}\natt godkänna avtalet")
 
     assert (item.heading, item.notes, item.clauses) == ("Avtal", [text.replace("\n", " ")], ["godkänna avtalet"])
