@@ -72,13 +72,9 @@ def _describe_removal(session: Session, application: models.Application, access:
     if person_id in access.parts or not queries.was_collaborator_removed(session, application, person_id):
         return ""
     name = f"ansökan {application.name}" if application.name else "ansökan"
-    submitters = " eller ".join(
-        f"{collaborator.person.name} ({collaborator.person.email})"
-        if collaborator.person.email
-        else collaborator.person.name
-        for collaborator in queries.list_collaborators(session, application.id)
-        if collaborator.part is WriterPart.SUBMIT
-    )
+    collaborators = queries.list_collaborators(session, application.id)
+    people = [collaborator.person for collaborator in collaborators if collaborator.part is WriterPart.SUBMIT]
+    submitters = " eller ".join(f"{person.name} ({person.email})" if person.email else person.name for person in people)
     advice = f"Hör av dig till {submitters or 'förbundets kansli'}, som kan bjuda in dig igen."
     return f"Du arbetar inte längre med {name}. {advice}"
 

@@ -239,15 +239,14 @@ def parse_budget(
     whole öre by period name.
     """
     _check_unknown_fields(raw_answers, (), set(_TABLES), errors)
-    tables = {
-        name: _parse_row_list(raw_answers.get(name), (name,), errors, MAX_COSTS) for name in ("costs", "financing")
-    }
-    periods = _parse_periods(raw_answers.get("periods") or [], tables["costs"], errors)
-    costs = [_parse_cost_row(row, ("costs", i), periods, errors) for i, row in enumerate(tables["costs"])]
+    cost_rows = _parse_row_list(raw_answers.get("costs"), ("costs",), errors, MAX_COSTS)
+    financing_rows = _parse_row_list(raw_answers.get("financing"), ("financing",), errors, MAX_COSTS)
+    periods = _parse_periods(raw_answers.get("periods") or [], cost_rows, errors)
+    costs = [_parse_cost_row(row, ("costs", i), periods, errors) for i, row in enumerate(cost_rows)]
     for index, row in enumerate(costs):
         if row and row["category"] not in list(categories):
             errors.add(("costs", index, "category"), "application.no_category")
-    payers = [_parse_financing_row(row, ("financing", i), errors) for i, row in enumerate(tables["financing"])]
+    payers = [_parse_financing_row(row, ("financing", i), errors) for i, row in enumerate(financing_rows)]
     return {
         "periods": periods,
         "costs": [row for row in costs if row],
@@ -381,7 +380,9 @@ def parse_answers(
         return parse_budget(raw_answers, errors, get_cost_categories(section)), tuple(errors)
 
     answers = pack_texts(_parse_fields(section.fields, unpack_texts(raw_answers), (), errors))
-    _check_ages(answers, errors)
+    age_from, age_to = answers.get("age_from"), answers.get("age_to")
+    if age_from is not None and age_to is not None and age_to < age_from:
+        errors.add(("age_to",), "application.age_order")
     return answers, tuple(errors)
 
 
@@ -397,7 +398,9 @@ def _parse_fields(
         value = parser(field, raw_answers.get(field.name), field_path, errors)
         if value is not None:
             answers[field.name] = value
-    _check_period(answers, path, errors)
+    starts_on, ends_on = answers.get("starts_on"), answers.get("ends_on")
+    if starts_on and ends_on and ends_on < starts_on:
+        errors.add((*path, "ends_on"), "application.ends_before_start")
     return answers
 
 
@@ -405,20 +408,6 @@ def _parse_rows(field: Field, value: Any, path: Path, errors: AnswerErrorList) -
     raw_rows = _parse_row_list(value, path, errors, MAX_ROWS)
     rows = [_parse_fields(field.fields, row, (*path, index), errors) for index, row in enumerate(raw_rows)]
     return [row for row in rows if row] or None
-
-
-def _check_period(answers: Answers, path: Path, errors: AnswerErrorList) -> None:
-    """Add an error if the end date is before the start date."""
-    starts_on, ends_on = answers.get("starts_on"), answers.get("ends_on")
-    if starts_on and ends_on and ends_on < starts_on:
-        errors.add((*path, "ends_on"), "application.ends_before_start")
-
-
-def _check_ages(answers: Answers, errors: AnswerErrorList) -> None:
-    """Add an error if the upper age is below the lower."""
-    age_from, age_to = answers.get("age_from"), answers.get("age_to")
-    if age_from is not None and age_to is not None and age_to < age_from:
-        errors.add(("age_to",), "application.age_order")
 
 
 def list_personal_numbers(answers: Any) -> list[str]:

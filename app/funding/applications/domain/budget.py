@@ -236,22 +236,12 @@ def _build_costs_table(budget: ApplicationBudget) -> DisplayTable | None:
     if not budget.costs:
         return None
     sums = budget.by_period()
+    amount_columns = [Column(heading, num=True) for heading in (*budget.periods, "Summa")]
+    period_sums = [format_kronor(sums[period]) for period in budget.periods]
     return DisplayTable(
-        (
-            Column("Slag"),
-            Column("Kostnad"),
-            Column("Betalas av"),
-            *(Column(period, num=True) for period in budget.periods),
-            Column("Summa", num=True),
-        ),
+        (Column("Slag"), Column("Kostnad"), Column("Betalas av"), *amount_columns),
         tuple(_format_cost_row(budget, cost) for cost in budget.costs),
-        (
-            "Summa",
-            "",
-            "",
-            *(format_kronor(sums[period]) for period in budget.periods),
-            format_kronor(budget.total_cost),
-        ),
+        ("Summa", "", "", *period_sums, format_kronor(budget.total_cost)),
     )
 
 
@@ -267,15 +257,13 @@ def _format_cost_row(budget: ApplicationBudget, cost: Cost) -> tuple[str, ...]:
 
 
 def _build_financing_table(budget: ApplicationBudget) -> DisplayTable:
+    rows = [
+        (contribution.financier, get_financing_form_label(contribution.form), format_kronor(contribution.ore))
+        for contribution in budget.financing
+    ]
     return DisplayTable(
         (Column("Finansiär"), Column("Form"), Column("Belopp", num=True)),
-        (
-            *(
-                (contribution.financier, get_financing_form_label(contribution.form), format_kronor(contribution.ore))
-                for contribution in budget.financing
-            ),
-            ("Förbundet", "Söks i denna ansökan", format_kronor(budget.total_applied)),
-        ),
+        (*rows, ("Förbundet", "Söks i denna ansökan", format_kronor(budget.total_applied))),
         ("Summa", "", format_kronor(budget.total_financing)),
     )
 

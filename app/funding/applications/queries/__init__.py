@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, String, and_, case, cast, false, func, null, or_, select, union_all
+from sqlalchemy import ColumnElement, Select, String, and_, case, cast, false, func, null, or_, select, union_all
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
@@ -141,13 +141,7 @@ def find_section_row(session: Session, application_id: int, key: str) -> models.
 
 def list_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
     """List the applicant's current collaborators, in the order they were added."""
-    return session.scalars(
-        select(Collaborator)
-        .join(Application, WORKS_ON)
-        .where(Application.id == application_id, Collaborator.part != WriterPart.FORMER)
-        .options(joinedload(Collaborator.person))
-        .order_by(Collaborator.id)
-    ).all()
+    return session.scalars(_select_collaborators(application_id)).all()
 
 
 def list_remaining_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
@@ -163,10 +157,14 @@ def recall_remaining_collaborators(session: Session, application_id: int) -> Seq
 
 @prepared
 def _select_remaining_collaborators(*, application_id: int) -> Statement:
+    return _select_collaborators(application_id).where(~HAS_LEFT)
+
+
+def _select_collaborators(application_id: int) -> Select[Collaborator]:
     return (
         select(Collaborator)
         .join(Application, WORKS_ON)
-        .where(Application.id == application_id, Collaborator.part != WriterPart.FORMER, ~HAS_LEFT)
+        .where(Application.id == application_id, Collaborator.part != WriterPart.FORMER)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     )
@@ -292,12 +290,9 @@ def list_submitted_attachments(session: Session, submission: Submission) -> list
 
 def list_effective_attachments(session: Session, access: Access) -> list[ApplicationFile]:
     """List the current attachments, or the last submitted ones during a completion."""
-    past_submissions = list_submissions(session, access.application_id) if access.completion_open else ()
-    return (
-        list_submitted_attachments(session, past_submissions[0])
-        if past_submissions
-        else list_attachments(session, access.application_id)
-    )
+    if access.completion_open and (past_submissions := list_submissions(session, access.application_id)):
+        return list_submitted_attachments(session, past_submissions[0])
+    return list_attachments(session, access.application_id)
 
 
 def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
