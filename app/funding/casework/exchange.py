@@ -424,13 +424,10 @@ def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
     if version not in FORMS:
         known_versions = f"{min(FORMS)}–{LATEST_FORM}"
         yield JsonProblem("$.application.form_version", f"väntade {known_versions}, fann {version}.")
-    call = document["application"]["call"] or {}
-    submissions = document["submissions"]
-    holders_by_path = {
-        "$.application": document["application"],
-        "$.application.call": call,
-        **{f"$.submissions[{index}]": submission for index, submission in enumerate(submissions)},
-    }
+    holders_by_path = {"$.application": document["application"]}
+    holders_by_path["$.application.call"] = document["application"]["call"] or {}
+    for index, submission in enumerate(document["submissions"]):
+        holders_by_path[f"$.submissions[{index}]"] = submission
     for path, holder in holders_by_path.items():
         try:
             deserialize_form(LATEST_FORM, holder.get("own_form"))

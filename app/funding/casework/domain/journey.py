@@ -319,18 +319,8 @@ class ApplicantFacts:
 
 def build_applicant_steps(facts: ApplicantFacts) -> tuple[Step, ...]:
     """Build the applicant's progress steps with past and expected dates."""
-    days = _list_applicant_step_days(facts)
-    if facts.state in {_S.WITHDRAWN, _S.DISMISSED}:
-        return tuple(map(_build_ended_step, _LABELS, days, strict=False))
-    return tuple(
-        _build_applicant_step(facts, number, label, day)
-        for number, (label, day) in enumerate(zip(_LABELS, days, strict=True))
-    )
-
-
-def _list_applicant_step_days(facts: ApplicantFacts) -> tuple[date | None, ...]:
     ended = facts.state in {_S.WITHDRAWN, _S.DISMISSED}
-    return (
+    days = (
         facts.begun_on,
         facts.taken.get(_E.SUBMIT),
         None if ended else facts.promise.prepared_on,
@@ -338,6 +328,12 @@ def _list_applicant_step_days(facts: ApplicantFacts) -> tuple[date | None, ...]:
         facts.decided_on,
         facts.agreed_on,
         facts.taken.get(_E.CLOSE),
+    )
+    if ended:
+        return tuple(map(_build_ended_step, _LABELS, days, strict=False))
+    return tuple(
+        _build_applicant_step(facts, number, label, day)
+        for number, (label, day) in enumerate(zip(_LABELS, days, strict=True))
     )
 
 

@@ -18,6 +18,7 @@ from app.association.register.models import Case
 from app.funding.applications import domain, models, queries
 from app.funding.applications.models import Application, AppliedYear, Call, Submission
 from app.funding.applications.queries import build_visibility_filter
+from app.funding.applications.queries.calls import list_open_calls
 from app.funding.casework.domain.lists import (
     OUTCOMES_BY_GROUP,
     STATES_BY_GROUP,
@@ -156,10 +157,8 @@ def list_other_initiatives(session: Session, actor: Actor, filters: ApplicationF
         text_search.contains_any_spelling(session, word, Initiative.name, Initiative.owner) for word in words
     ]
     if filters.year:
-        conditions += [
-            Initiative.starts_on <= date(filters.year, 12, 31),
-            Initiative.ends_on >= date(filters.year, 1, 1),
-        ]
+        conditions.append(Initiative.starts_on <= date(filters.year, 12, 31))
+        conditions.append(Initiative.ends_on >= date(filters.year, 1, 1))
     if filters.direction:
         conditions.append(Initiative.direction == filters.direction)
     if filters.standing is StateGroup.GRANTED:
@@ -209,50 +208,16 @@ def list_municipalities(session: Session) -> Sequence[str]:
     return session.scalars(select(name).distinct().order_by(name)).all()
 
 
-class OpenCall(NamedTuple):
-    """A published call that can still be answered."""
-
-    id: int
-    title: str
-    closes_on: date | None
-    open_to_all: bool
+def list_public_calls(session: Session, today: date) -> list[Call]:
+    """List the calls that are open to all, earliest closing date first."""
+    calls = [call for call in list_open_calls(session, today) if call.open_to_all]
+    return sorted(calls, key=lambda call: (call.closes_on or date.max, call.id))
 
 
-def list_open_call_rows(session: Session, today: date) -> list[OpenCall]:
-    """List the published calls that are open, earliest closing date first."""
-    return db.fetch_all(session, OpenCall, _select_open_calls(today=today))
-
-
-def _select_open_calls(*, today: date) -> Statement:
-    return (
-        select(Call.id, Call.title, Call.closes_on, Call.open_to_all)
-        .where(
-            Call.published_at.is_not(None),
-            ~Call.is_called_off,
-            Call.opens_on <= today,
-            or_(Call.closes_on.is_(None), Call.closes_on >= today),
-        )
-        .order_by(Call.closes_on.nulls_last(), Call.id)
-    )
-
-
-class View(NamedTuple):
-    """A saved choice of filters."""
-
-    id: int
-    name: str
-    query: str
-
-
-def list_saved_views(session: Session, person_id: int) -> list[View]:
+def list_saved_views(session: Session, person_id: int) -> Sequence[SavedView]:
     """Return a person's saved views by name."""
-    return db.fetch_all(
-        session,
-        View,
-        select(SavedView.id, SavedView.name, SavedView.query)
-        .where(SavedView.person_id == person_id)
-        .order_by(SavedView.name, SavedView.id),
-    )
+    statement = select(SavedView).filter_by(person_id=person_id)
+    return session.scalars(statement.order_by(SavedView.name, SavedView.id)).all()
 
 
 def get_saved_view(session: Session, *, person_id: int, view_id: int) -> SavedView:
@@ -278,16 +243,14 @@ class KindSum(NamedTuple):
 
 def sum_applied_since(session: Session, first_year: int) -> dict[str, int]:
     """Sum the öre in submitted applications by the calendar year that they are for."""
-    return {
-        str(year): int(ore)
-        for year, ore in session.execute(
-            select(AppliedYear.year, func.sum(AppliedYear.ore))
-            .join(Application, Application.id == AppliedYear.application_id)
-            .where(_IS_SUBMITTED, AppliedYear.year >= first_year)
-            .group_by(AppliedYear.year)
-            .order_by(AppliedYear.year)
-        )
-    }
+    rows = session.execute(
+        select(AppliedYear.year, func.sum(AppliedYear.ore))
+        .join(Application, Application.id == AppliedYear.application_id)
+        .where(_IS_SUBMITTED, AppliedYear.year >= first_year)
+        .group_by(AppliedYear.year)
+        .order_by(AppliedYear.year)
+    )
+    return {str(year): int(ore) for year, ore in rows}
 
 
 def sum_granted_since(session: Session, first_year: int) -> dict[str, int]:
@@ -341,33 +304,28 @@ def find_contact_entries(
     """
     name_words = set(cleaning.fold_for_search(name).lower().split())
     lowered_emails = {email.lower() for email in emails}
-    rows = [
-        *session.execute(
-            select(Application.id, Application.name, models.ApplicationSection.content)
-            .join(models.ApplicationSection, models.ApplicationSection.application_id == Application.id)
-            .where(
-                models.ApplicationSection.key == _CONTACTS,
-                _may_contain(models.ApplicationSection.content, lowered_emails, name_words),
-            )
-            .order_by(Application.id)
-        ),
-        *(
-            (application_id, application_name, content["sections"].get(_CONTACTS) or {})
-            for application_id, application_name, content in session.execute(
-                select(Application.id, Application.name, Submission.content)
-                .join(Submission, Submission.application_id == Application.id)
-                .where(_may_contain(Submission.content, lowered_emails, name_words))
-                .order_by(Application.id, Submission.number.desc())
-            )
-        ),
-    ]
+    current = session.execute(
+        select(Application.id, Application.name, models.ApplicationSection.content)
+        .join(models.ApplicationSection, models.ApplicationSection.application_id == Application.id)
+        .where(models.ApplicationSection.key == _CONTACTS)
+        .where(_may_contain(models.ApplicationSection.content, lowered_emails, name_words))
+        .order_by(Application.id)
+    )
+    rows: list[tuple[int, str, Mapping[str, Any]]] = [*current]
+    submitted = session.execute(
+        select(Application.id, Application.name, Submission.content)
+        .join(Submission, Submission.application_id == Application.id)
+        .where(_may_contain(Submission.content, lowered_emails, name_words))
+        .order_by(Application.id, Submission.number.desc())
+    )
+    for application_id, application_name, submission in submitted:
+        rows.append((application_id, application_name, submission["sections"].get(_CONTACTS) or {}))
     yielded: list[tuple[int, Mapping[str, Any]]] = []
     for application_id, application_name, content in rows:
         for contact in content.get("people") or ():
             email_matches = (contact.get("email") or "").lower() in lowered_emails
-            name_matches = name_words and name_words <= set(
-                cleaning.fold_for_search(contact.get("name") or "").lower().split()
-            )
+            contact_words = cleaning.fold_for_search(contact.get("name") or "").lower().split()
+            name_matches = name_words and name_words.issubset(contact_words)
             if (email_matches or name_matches) and (application_id, contact) not in yielded:
                 yielded.append((application_id, contact))
                 yield application_name, contact

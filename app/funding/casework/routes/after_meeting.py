@@ -1,6 +1,5 @@
 """The decision letters and agreements on the page after a meeting."""
 
-from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -61,12 +60,7 @@ def list_rows(session: Session, meeting: Meeting, actor: Actor, wanted: Wanted) 
     application_queries.preload_answers(session, application_ids)
     application_queries.preload_last_submissions(session, application_ids)
     agreement_queries.preload_agreements(session, application_ids)
-    return list(_iter_rows(session, meeting, actor, decisions))
-
-
-def _iter_rows(
-    session: Session, meeting: Meeting, actor: Actor, decisions: Sequence[ApplicationDecision]
-) -> Iterator[Row]:
+    rows: list[Row] = []
     for decision in decisions:
         application = decision.application
         if ruling_queries.find_decision_in_effect(session, application.id) is not decision:
@@ -74,7 +68,8 @@ def _iter_rows(
         letter = _build_letter_row(session, actor, decision)
         if letter and by_letter.can_choose(session, application):
             letter = _add_choice_of_document(session, letter, meeting, application)
-        yield from filter(None, (letter, _build_agreement_row(session, meeting, actor, application, letter)))
+        rows += filter(None, (letter, _build_agreement_row(session, meeting, actor, application, letter)))
+    return rows
 
 
 def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecision) -> Row | None:
@@ -91,7 +86,8 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     if held := _hold_for_doubts(session, replace(row, state="Inte skickat"), application):
         return held
     _, context = letters.get_decision_and_letter(session, application)
-    if obstacle := _find_letter_obstacle(session, decision, context) or _find_obstacle(session, application, context):
+    letter_notes = " ".join(f"{note.title}." for note in notes.list_letter_notes(session, decision, context))
+    if obstacle := letter_notes or _find_obstacle(session, application, context):
         actions = [Action("Öppna beslutsmeddelandet", href), *_list_remedies(application, obstacle)]
         return replace(row, note=obstacle, state="Inte skickat", actions=actions)
 
@@ -145,10 +141,6 @@ def _describe_sent_letter(session: Session, row: Row, letter: DecisionLetter) ->
     mark, word, _ = describe_mail([outbox.get_status(message) for message in messages])
     sent = replace(row, note=f"{ui.date_and_time(until)}: {letter.sent_to}", state=word, mark=mark, is_done=True)
     return deliveries.add_undelivered(sent, messages)
-
-
-def _find_letter_obstacle(session: Session, decision: ApplicationDecision, context: Context) -> str:
-    return " ".join(f"{note.title}." for note in notes.list_letter_notes(session, decision, context))
 
 
 def _find_obstacle(session: Session, application: Application, context: Context) -> str:

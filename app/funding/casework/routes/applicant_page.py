@@ -27,7 +27,7 @@ from app.funding.applying.services.submissions import CheckResult, check_answers
 from app.funding.casework.domain import journey
 from app.funding.casework.domain.journey import ApplicantAction, ApplicantFacts, NextStep
 from app.funding.casework.queries import workspace
-from app.funding.casework.queries.lists import list_open_call_rows
+from app.funding.casework.queries.lists import list_public_calls
 from app.funding.casework.routes.home import build_application_home
 from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
@@ -93,11 +93,9 @@ def render_applicant_page(session: Session, application: Application, access: do
     action = journey.get_next_applicant_action(facts)
     may_write = actor.may(policies.WRITE_APPLICATION, access)
     can_submit = actor.may(policies.SUBMIT_APPLICATION, access)
-    step = (
-        _build_continue_writing_step(application, draft_check)
-        if draft_check and may_write and action is ApplicantAction.WRITE
-        else None
-    )
+    step = None
+    if draft_check and may_write and action is ApplicantAction.WRITE:
+        step = _build_continue_writing_step(application, draft_check)
     # Anything after the handover belongs to the new owner.
     is_former = actor.person_id in access.former
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
@@ -148,19 +146,13 @@ def _load_rejection_details(session: Session, application: Application) -> dict[
         return None
     cited = application.decision_cited
     last_day = notice_board.find_last_day_to_appeal(session, cited.record_id)
+    published = [urls[cited] for urls in decisions_published(session, [cited]) if cited in urls]
     return {
         "letter": sent_letter.file_version.data,
-        "published": next(
-            (
-                url_by_decision[cited]
-                for url_by_decision in decisions_published(session, [cited])
-                if cited in url_by_decision
-            ),
-            "",
-        ),
+        "published": published[0] if published else "",
         "last_day": last_day,
         "over": last_day is not None and last_day < clock.today(),
-        "calls": [call for call in list_open_call_rows(session, clock.today()) if call.open_to_all],
+        "calls": list_public_calls(session, clock.today()),
         "office": organisation.get_association(session),
     }
 
@@ -233,11 +225,8 @@ def _build_next_step(
     """Build the next step's button and explanation; only text when there is no link."""
     if action is ApplicantAction.WAIT:
         return {"text": f"Ni behöver inte göra något nu. {describe_next_steps(facts.promise)}".strip()}
-    if (
-        action is ApplicantAction.NOTHING
-        and application.state is domain.ApplicationState.DECIDED
-        and not facts.letter_sent
-    ):
+    awaits_letter = application.state is domain.ApplicationState.DECIDED and not facts.letter_sent
+    if action is ApplicantAction.NOTHING and awaits_letter:
         return {"text": "Beslutet skickas till er med e-post."}
     agreement = agreement_queries.find_agreement(session, application.id) if action is ApplicantAction.SIGN else None
     if agreement and agreement.signed_file:
@@ -247,10 +236,10 @@ def _build_next_step(
     step = _READ_THROUGH if action is ApplicantAction.SUBMIT and not leads else _NEXT_STEP_BY_ACTION.get(action)
     if step is None:
         return None
-    completion = (
-        queries.find_open_completion_request(session, application.id) if action is ApplicantAction.COMPLETE else None
-    )
-    number = completion.number if completion else None
+    number = None
+    if action is ApplicantAction.COMPLETE:
+        completion = queries.find_open_completion_request(session, application.id)
+        number = completion.number if completion else None
     href = step.endpoint and url_for(step.endpoint, application_id=application.id, number=number)
     return {"label": step.label, "href": href, "text": step.text}
 

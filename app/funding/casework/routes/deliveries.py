@@ -1,6 +1,6 @@
 """Show the delivery status of e-mailed decision letters and agreements on the checklist after a meeting."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import TYPE_CHECKING
@@ -43,13 +43,10 @@ def add_undelivered(row: Row, messages: Sequence[outbox.OutboxMessage]) -> Row:
         return row
     mark, state_label, _ = describe_mail([outbox.get_status(message) for message in undelivered])
     note = " ".join(f"{message.recipient}: {outbox.get_status(message).sentence}" for message in undelivered)
-    actions = [*_iter_resend_actions(undelivered), *row.actions]
-    return replace(row, state=state_label, mark=mark, note=note, is_done=False, actions=actions)
-
-
-def _iter_resend_actions(undelivered: Sequence[outbox.OutboxMessage]) -> Iterator[Action]:
+    actions = []
     for message in undelivered:
         if not outbox.get_status(message).is_stopped:  # by a confidentiality mark that was set after it was queued
             href = url_for("letters.again", message_id=message.id)
-            yield Action(f"Skicka igen till {message.recipient}", href, is_post=True)
-    yield Action("Visa e-post som inte kom fram", url_for("letters.index"))
+            actions.append(Action(f"Skicka igen till {message.recipient}", href, is_post=True))
+    actions += [Action("Visa e-post som inte kom fram", url_for("letters.index")), *row.actions]
+    return replace(row, state=state_label, mark=mark, note=note, is_done=False, actions=actions)

@@ -38,7 +38,6 @@ if TYPE_CHECKING:
     from app.funding.applying.models import Question
 
 
-_AT_ONCE = "registreras utan dröjsmål, senast nästa arbetsdag"
 _READING_TIME = timedelta(days=7)  # that a group should have for its applications
 
 
@@ -95,15 +94,33 @@ def _build_office_task(session: Session, row: WaitingRow, today: date) -> Task |
     if row.number is None:
         return _build_next_step_task(session, row)
     if row.answered_at is not None:
-        return _build_review_completion_task(row, clock.local_date(row.answered_at))
-    return _build_overdue_completion_task(row) if row.due_on is not None and row.due_on < today else None
+        return Task(
+            text=f"Granska kompletteringen av {row.name}",
+            href=url_for("applications.difference", application_id=row.application_id, number=row.answer_number or 0),
+            due=next_working_day(clock.local_date(row.answered_at)),
+            rule="beredningen väntar på den",
+        )
+    if row.due_on is None or row.due_on >= today:
+        return None
+    return Task(
+        text=f"Kompletteringen av {row.name} har inte kommit",
+        href=_build_completion_url(row),
+        due=row.due_on,
+        rule="sista dag för svar",
+        others=True,
+    )
 
 
 def _build_next_step_task(session: Session, row: WaitingRow) -> Task:
     """Build the task for the office's next step on an application that waits for it."""
     name = f"ansökan {row.name or 'utan namn'}"
-    if row.state is ApplicationState.SUBMITTED:
-        return _build_register_task(row)
+    if row.state is ApplicationState.SUBMITTED:  # it must be registered by the next working day (rule O1)
+        return Task(
+            text=f"Gå igenom ansökan {row.name}",
+            href=url_for("applications.workspace", application_id=row.application_id, _anchor="uppgift"),
+            due=compute_registration_deadline(clock.local_date(row.submitted_at)),
+            rule="registreras utan dröjsmål, senast nästa arbetsdag",
+        )
     if row.state is ApplicationState.DRAFT:
         text, endpoint = f"Registrera resten av {name}", "workspace"
     elif row.state is ApplicationState.REGISTERED:
@@ -113,35 +130,6 @@ def _build_next_step_task(session: Session, row: WaitingRow) -> Task:
     else:
         text, endpoint = f"Lägg {name} på dagordningen", "put_on_agenda"
     return Task(text, url_for(f"applications.{endpoint}", application_id=row.application_id))
-
-
-def _build_register_task(row: WaitingRow) -> Task:
-    """Build the task to register an application by the next working day (rule O1)."""
-    return Task(
-        text=f"Gå igenom ansökan {row.name}",
-        href=url_for("applications.workspace", application_id=row.application_id, _anchor="uppgift"),
-        due=compute_registration_deadline(clock.local_date(row.submitted_at)),
-        rule=_AT_ONCE,
-    )
-
-
-def _build_review_completion_task(row: WaitingRow, answered_on: date) -> Task:
-    return Task(
-        text=f"Granska kompletteringen av {row.name}",
-        href=url_for("applications.difference", application_id=row.application_id, number=row.answer_number or 0),
-        due=next_working_day(answered_on),
-        rule="beredningen väntar på den",
-    )
-
-
-def _build_overdue_completion_task(row: WaitingRow) -> Task:
-    return Task(
-        text=f"Kompletteringen av {row.name} har inte kommit",
-        href=_build_completion_url(row),
-        due=row.due_on,
-        rule="sista dag för svar",
-        others=True,
-    )
 
 
 def _build_complete_task(row: WaitingRow) -> Task:
@@ -191,19 +179,18 @@ def list_post_decision_tasks(session: Session, actor: Actor, _today: date) -> li
     """List decisions to enter (rule DEC), letters (rule A5) and agreements (rule AGR)."""
     if not actor.may(HANDLE_APPLICATION):
         return []
-    return [
-        *(
-            Task(
-                text=f"Ange beslutet i {row.paragraph_label} om ansökan {row.name}",
-                href=url_for("applications.decision", application_id=row.application_id),
-                due=next_working_day(row.recorded_on),
-                rule="paragrafen är justerad",
-            )
-            for row in after_decision.list_awaiting_stated_decision(session)
-        ),
-        *map(_build_letter_task, after_decision.list_awaiting_letter(session)),
-        *map(_build_agreement_task, after_decision.list_awaiting_agreement(session)),
+    tasks = [
+        Task(
+            text=f"Ange beslutet i {row.paragraph_label} om ansökan {row.name}",
+            href=url_for("applications.decision", application_id=row.application_id),
+            due=next_working_day(row.recorded_on),
+            rule="paragrafen är justerad",
+        )
+        for row in after_decision.list_awaiting_stated_decision(session)
     ]
+    tasks += map(_build_letter_task, after_decision.list_awaiting_letter(session))
+    tasks += map(_build_agreement_task, after_decision.list_awaiting_agreement(session))
+    return tasks
 
 
 def _build_letter_task(row: after_decision.WaitingAfterRow) -> Task:

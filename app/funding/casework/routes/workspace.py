@@ -166,11 +166,7 @@ def _iter_attention_items(
         if today > last_day:
             text = f"Ansökan skulle ha registrerats senast {last_day.isoformat()}"
             yield {"text": text, "href": "", "kind": "late"}
-    yield from _iter_problem_links(application, access, content)
-
-
-def _iter_problem_links(application: Application, access: Access, content: Content) -> Iterator[dict[str, str]]:
-    """Yield the application's problems, each linked to where it is read or edited."""
+    # Each problem is linked to where it is read or edited.
     title_by_key = map_section_titles(application.form)
     for problem in submissions.list_problems(db.session(), application, content):
         if problem.code == PARTIES_CODE and application.parties_override:
@@ -406,10 +402,9 @@ def _build_completion_rows(
     application: Application, access: Access, completion_requests: Sequence[CompletionRequest]
 ) -> list[dict[str, str]]:
     title_by_key = map_all_section_titles(application.form_version)
-    url_args: dict[str, Any] = {"application_id": application.id}
     return [
         {
-            "href": url_if_allowed("applications.completion", access, **url_args, number=row.number),
+            "href": url_if_allowed("applications.completion", access, application_id=application.id, number=row.number),
             "text": f"Begäran {row.number}, svar senast {row.due_on.isoformat()}",
             "note": ", ".join(title_by_key[point.key] for point in row.points),
             "kind": _REQUEST_WORDS[row.state][0],

@@ -55,16 +55,6 @@ def _build_reminder(
     return ReminderEmail(list(recipients), replace(email, text=text))
 
 
-def _list_collaborator_addresses(
-    session: Session, application: Application, *parts: WriterPart
-) -> list[tuple[str, str]]:
-    return [
-        (collaborator.person.name, collaborator.person.email or "")
-        for collaborator in queries.list_collaborators(session, application.id)
-        if collaborator.part in parts
-    ]
-
-
 def _iter_awaited_completions(session: Session) -> Iterator[Awaited]:
     for completion in reminders.list_open_completion_requests(session):
         yield Awaited(
@@ -160,7 +150,11 @@ def _build_draft_reminder(session: Session, draft: Application, last_day: date, 
         last_day=last_day,
         link=build_application_url(draft),
     )
-    writers = _list_collaborator_addresses(session, draft, WriterPart.SUBMIT, WriterPart.WRITE)
+    writers = [
+        (collaborator.person.name, collaborator.person.email or "")
+        for collaborator in queries.list_collaborators(session, draft.id)
+        if collaborator.part in {WriterPart.SUBMIT, WriterPart.WRITE}
+    ]
     return _build_reminder(session, draft, email, recipients=writers)
 
 

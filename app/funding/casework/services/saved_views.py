@@ -19,9 +19,8 @@ def save_view(session: Session, *, actor: Actor, name: str, filters: Application
         raise DomainError("application.view_without_name", field="name")
     for earlier in lists.list_saved_views(session, actor.person_id):
         if earlier.name == name.strip():
-            existing_view = lists.get_saved_view(session, person_id=actor.person_id, view_id=earlier.id)
-            existing_view.query = filters.query
-            return existing_view
+            earlier.query = filters.query
+            return earlier
     new_view = SavedView(person_id=actor.person_id, name=name.strip(), query=filters.query)
     session.add(new_view)
     return new_view
