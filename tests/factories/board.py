@@ -104,7 +104,7 @@ def build_ruling(
 ) -> MatterRuling:
     """Return a checked ruling as a § or a motion holds it."""
     checked = proposals.validate_proposed_ruling(session, application, Ruling(kind, **values))
-    return proposals.to_matter_ruling(session, application, checked)
+    return queries.build_matter_ruling(session, application, checked)
 
 
 def enter_ruling(

@@ -220,7 +220,7 @@ class ApplicationPlayer:
         set_ruling(
             **self.cast.on(treatment.meeting),
             paragraph_id=db.require(treatment.paragraph).id,
-            ruling=proposals.to_matter_ruling(self.session, application, ruling),
+            ruling=rulings.build_matter_ruling(self.session, application, ruling),
         )
 
     def play_after_decision(self, key: str, day: date) -> None:

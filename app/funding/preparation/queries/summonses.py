@@ -6,7 +6,7 @@ A *sending* (``GroupSending``) is one e-mailed version of a meeting's summons, c
 from collections.abc import Sequence
 from datetime import date, timedelta
 
-from sqlalchemy import ColumnElement, Select, and_, exists, or_, select
+from sqlalchemy import Select, and_, exists, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Case
@@ -89,11 +89,7 @@ def list_summoned_meetings(session: Session, today: date) -> Sequence[GroupMeeti
 
 @prepared
 def _select_summoned(*, today: date, since: date) -> Statement:
-    return select_meetings().where(_may_need_sending(today, since))
-
-
-def _may_need_sending(today: date, since: date) -> ColumnElement[bool]:
-    """Build a condition: a summoned meeting is coming, or was held lately with points and has no notes sent."""
+    """Select each summoned meeting that is coming, or was held lately with points and has no notes sent."""
     lacks_notes = and_(
         GroupMeeting.held_on >= since,
         ~GroupMeeting.is_cancelled,
@@ -101,4 +97,4 @@ def _may_need_sending(today: date, since: date) -> ColumnElement[bool]:
         ~HAS_NOTES,
     )
     is_summoned = GroupMeeting.calendar_sequence > 0  # it grows with each calendar invitation or cancellation
-    return and_(is_summoned, or_(GroupMeeting.held_on >= today, lacks_notes))
+    return select_meetings().where(is_summoned, or_(GroupMeeting.held_on >= today, lacks_notes))

@@ -34,10 +34,8 @@ def proposal_document(application: Application, _: Access) -> ViewResponse:
 def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     """Choose the meeting and put the case on its agenda."""
     session = db.session()
-    upcoming_meetings, placements = (
-        proposals.list_open_meetings(session),
-        proposals.list_meetings_with_case(session, application, only_unsigned=True),
-    )
+    upcoming_meetings = proposals.list_open_meetings(session)
+    placements = proposals.list_meetings_with_case(session, application, only_unsigned=True)
     placement = find_placement(session, application)
     background = placement.item.background if placement else agenda.build_default_background(session, application)
     form = AgendaForm(data={"background": background, "delegated": bool(application.delegated_body_id)})

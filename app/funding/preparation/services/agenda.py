@@ -17,10 +17,9 @@ from app.funding.applications.models import Application
 from app.funding.preparation.services import briefs, rounds
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.queries import build_comparison
 from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.history import load_history
-from app.funding.rulings.services.proposals import list_open_meetings, to_matter_ruling
+from app.funding.rulings.services.proposals import list_open_meetings
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -78,7 +77,7 @@ def put_on_agenda(
         heading=placement.item.heading if placement else application.heading,
         background=background.strip(),
         presenter=presenter.strip(),
-        ruling=to_matter_ruling(session, application, ruling_queries.read_ruling(proposal)),
+        ruling=ruling_queries.build_matter_ruling(session, application, ruling_queries.read_ruling(proposal)),
         papers=tuple(papers),
     )
     if meeting.body_id == organisation.get_board(session).id:
@@ -142,7 +141,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
 def build_default_background(session: Session, application: Application) -> str:
     """Build the initial background text shown above the proposal on the agenda."""
     answers = application_queries.get_answers(session, application.id)
-    table = build_comparison(session, application)
+    table = ruling_queries.build_comparison(session, application)
     # A proposal without an application has no annex that could say why.
     reason = read_value(answers.get(changes.CHANGE, {}), "reason") if table else get_one_sentence(answers)
     parts = (

@@ -199,10 +199,9 @@ def attach_report(session: Session, actor: Actor | None, matter: WaitingMatter) 
         return
     secrecy = ", ".join(meeting_queries.list_report_provisions(session, meeting))
     title = documents.build_report_title(meeting)
+    any_day_title = rf"Rapport från {re.escape(meeting.name)} [\d-]{{10}}"  # the day may be corrected
     for annex in list_item_annexes(session, item):
-        if re.fullmatch(
-            rf"Rapport från {re.escape(meeting.name)} [\d-]{{10}}", annex.title
-        ):  # the day may be corrected
+        if re.fullmatch(any_day_title, annex.title):
             annex.title = title
     paper = (title, meeting.file_version_id, secrecy)
     agenda_services.attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=[paper])

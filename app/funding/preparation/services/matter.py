@@ -425,7 +425,7 @@ class ApplicationMatter(Matter):
         return ruling_terms.from_terms(ruling.verdict, ruling.terms, self._subject, lines)
 
     def _to_matter_ruling(self, ruling: Ruling) -> MatterRuling:
-        return proposals.to_matter_ruling(self.session, self.application, ruling)
+        return queries.build_matter_ruling(self.session, self.application, ruling)
 
     def _reword(self, ruling: MatterRuling) -> MatterRuling:
         """Return the ruling as its verdict and terms would be worded for the application as it is now."""

@@ -156,11 +156,9 @@ def move_meeting(
     for round_ in queries.list_meeting_rounds(session, meeting.id):
         _fit_round_to_day(round_, held_on, earlier_day, "held_on")
     _record_audit(session, actor, meeting, "save", f"flyttade mötet från {earlier_day} till {held_on}", **earlier)
-    return (
-        0
-        if held_on < clock.today() or meeting.is_cancelled
-        else _notify_of_move(session, actor, meeting, earlier_day, draft)
-    )
+    if held_on < clock.today() or meeting.is_cancelled:
+        return 0
+    return _notify_of_move(session, actor, meeting, earlier_day, draft)
 
 
 def _notify_of_move(

@@ -68,13 +68,9 @@ def save_opinion(
     require_no_personal_numbers(session, notifications.get_screening_place(application), IN_OPINION, text=text)
     stored_ground = Ground(ground) if ground else ""
     values = {"stance": stance, "ore": amount, "text": text, "ground": stored_ground}
+    stored_stance = _format_stance_or_recusal(opinion.stance, opinion.ground)
     texts = [
-        (
-            "stance",
-            "Ställningstagande",
-            _format_stance_or_recusal(stance, stored_ground),
-            _format_stance_or_recusal(opinion.stance, opinion.ground),
-        ),
+        ("stance", "Ställningstagande", _format_stance_or_recusal(stance, stored_ground), stored_stance),
         ("ore", "Belopp", format_conflict_value(amount), format_conflict_value(opinion.ore)),
         ("text", "Skäl", text, opinion.text),
     ]

@@ -172,9 +172,8 @@ def add_file(session: Session, *, actor: Actor, point: GroupPoint, filename: str
 
 def remove_file(session: Session, *, actor: Actor, meeting: GroupMeeting, row_id: int) -> None:
     """Detach a file, so that the summons's links stop opening it. A file that was sent stays in the register."""
-    file = db.or_404(
-        next((file for file in summons_queries.list_point_files(session, meeting.id) if file.id == row_id), None)
-    )
+    attached = {file.id: file for file in summons_queries.list_point_files(session, meeting.id)}
+    file = db.or_404(attached.get(row_id))
     file.point.files.remove(file)
     _record_audit(session, actor, meeting, "plan", f"tog bort fil {file.file_version_id}")
     files.files_detached(session, actor, [file.file_version_id])

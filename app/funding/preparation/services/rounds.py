@@ -260,15 +260,10 @@ def set_position(
     require_no_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
     ore = domain.validate_stance(stance, ore, text, round_.seen_ore) if stance else None
     values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
-    texts = [
-        (
-            name,
-            label,
-            opinions.format_conflict_value(new_value),
-            opinions.format_conflict_value(getattr(round_, column)),
-        )
-        for (name, label), (column, new_value) in zip(_LABELS.items(), values.items(), strict=True)
-    ]
+    texts = []
+    for (name, label), (column, new_value) in zip(_LABELS.items(), values.items(), strict=True):
+        stored_text = opinions.format_conflict_value(getattr(round_, column))
+        texts.append((name, label, opinions.format_conflict_value(new_value), stored_text))
     share = share or Share()
     if share.years != round_.share.years:
         texts.append(("", "Belopp per år", _format_years(share), _format_years(round_.share)))
