@@ -251,19 +251,19 @@ def get_full_amounts(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
 def check_amounts(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, DomainError]:
     """Return an error for each amount that is negative or above the applied (rule PART)."""
     applied = get_full_amounts(lines)
-    return {
-        cell: DomainError(code, field=get_cell_field_name(*cell), applied=format_kronor(applied.get(cell, 0)))
-        for cell, ore in amounts.items()
-        if (code := _get_amount_error_code(ore, applied.get(cell, 0)))
-    }
-
-
-def _get_amount_error_code(ore: int, applied: int) -> str | None:
-    if ore < 0:
-        return "grant.negative"
-    if ore and not applied:
-        return "grant.no_such_cell"
-    return "grant.above_applied" if ore > applied else None
+    errors = {}
+    for cell, ore in amounts.items():
+        limit = applied.get(cell, 0)
+        if ore < 0:
+            code = "grant.negative"
+        elif ore and not limit:
+            code = "grant.no_such_cell"
+        elif ore > limit:
+            code = "grant.above_applied"
+        else:
+            continue
+        errors[cell] = DomainError(code, field=get_cell_field_name(*cell), applied=format_kronor(limit))
+    return errors
 
 
 def get_cell_field_name(year: int, position: int) -> str:
@@ -452,19 +452,21 @@ def build_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]
 
 
 def _build_att_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> tuple[str, ...]:
-    if subject.change and ruling.kind in GRANTING:
+    if ruling.kind is DecisionKind.TABLE:
+        when = f"sammanträdet den {format_day(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
+        return (f"bordlägga ärendet till {when}",)
+    if ruling.kind is DecisionKind.REFER_BACK:
+        return (f"återremittera ärendet {format_referral_purpose(ruling.refer_to)}",)
+    if ruling.kind is DecisionKind.REJECT:
+        subject_word = changes.get_subject_word(subject.change.topic if subject.change else None)
+        lead = "avslå förslaget" if subject.is_board_initiated else f"{REJECTION_LEAD} från {subject.applicant}"
+        return (f"{lead} om {subject_word} av insatsen {subject.name}",)
+    if subject.change:
         after = compute_grant_after(subject.change, subject, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
         rejection = [PARTIAL_REJECTIONS[1]] if in_part and not subject.is_board_initiated else []
         return (*iter_change_clauses(subject.change, after, subject.name), *rejection)
-    writers = {
-        DecisionKind.GRANT: _iter_grant_clauses,
-        DecisionKind.GRANT_IN_PART: _iter_grant_clauses,
-        DecisionKind.REJECT: _iter_reject_clauses,
-        DecisionKind.REFER_BACK: _iter_refer_back_clauses,
-        DecisionKind.TABLE: _iter_table_clauses,
-    }
-    return tuple(writers[ruling.kind](ruling, subject, lines))
+    return tuple(_iter_grant_clauses(ruling, subject, lines))
 
 
 def iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str]:
@@ -518,8 +520,11 @@ def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iter
 
 
 def _iter_grant_clauses(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    granted = _with_granted_end(subject, ruling)
-    yield from _iter_extension_clauses(granted)
+    granted = replace(subject, ends_on=ruling.ends_on or subject.ends_on)
+    if subject.kind is ApplicationKind.EXTENSION and granted.ends_on:
+        yield f"förlänga insatsen {subject.name} till och med den {format_day(granted.ends_on)}"
+    elif subject.kind is ApplicationKind.CHANGE:
+        yield f"godkänna den sökta ändringen av insatsen {subject.name}"
     if ruling.kind is DecisionKind.GRANT_IN_PART and not subject.is_board_initiated:
         yield (
             f"{PARTIAL_GRANT_LEAD}{subject.organisation} om medfinansiering av insatsen {subject.name}, med högst "
@@ -533,11 +538,10 @@ def _iter_grant_clauses(ruling: Ruling, subject: Subject, lines: Sequence[Applie
             f"{_format_period(granted)}{_format_yearly_split(ruling)}"
         )
     yield from _iter_shortening_clauses(ruling, subject)
-    yield from _iter_allocation(ruling, lines)
-
-
-def _with_granted_end(subject: Subject, ruling: Ruling) -> Subject:
-    return replace(subject, ends_on=ruling.ends_on or subject.ends_on)
+    if ruling.divides_amount:
+        texts = {line.position: line.text for line in lines}
+        shares = [f"{texts.get(position, '')} med {format_kronor(ore)}" for position, ore in ruling.by_line.items()]
+        yield f"fördela beloppet på {join_words(shares)}"
 
 
 def _iter_shortening_clauses(ruling: Ruling, subject: Subject) -> Iterable[str]:
@@ -556,42 +560,10 @@ def _format_only_year(ruling: Ruling, subject: Subject) -> str:
     return f"{ONLY_YEAR_LEAD}{years.pop()}" if len(years) == 1 and not is_said else ""
 
 
-def _iter_extension_clauses(subject: Subject) -> Iterable[str]:
-    if subject.kind is ApplicationKind.EXTENSION and subject.ends_on:
-        yield f"förlänga insatsen {subject.name} till och med den {format_day(subject.ends_on)}"
-    elif subject.kind is ApplicationKind.CHANGE:
-        yield f"godkänna den sökta ändringen av insatsen {subject.name}"
-
-
-def _iter_allocation(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    texts = {line.position: line.text for line in lines}
-    shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
-    if ruling.divides_amount:
-        named = join_words(f"{text} med {format_kronor(ore)}" for text, ore in shares)
-        yield f"fördela beloppet på {named}"
-
-
-def _iter_reject_clauses(_ruling: Ruling, subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    subject_word = changes.get_subject_word(subject.change.topic if subject.change else None)
-    if subject.is_board_initiated:
-        yield f"avslå förslaget om {subject_word} av insatsen {subject.name}"
-    else:
-        yield f"{REJECTION_LEAD} från {subject.applicant} om {subject_word} av insatsen {subject.name}"
-
-
-def _iter_refer_back_clauses(ruling: Ruling, _subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    yield f"återremittera ärendet {format_referral_purpose(ruling.refer_to)}"
-
-
 def format_referral_purpose(refer_to: str) -> str:
     """Return the words that follow "återremittera ärendet"."""
     purpose = format_as_subclause(refer_to)
     return purpose if purpose.startswith(("till ", "för ")) else f"för att {purpose}"
-
-
-def _iter_table_clauses(ruling: Ruling, _subject: Subject, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    when = f"sammanträdet den {format_day(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
-    yield f"bordlägga ärendet till {when}"
 
 
 def describe_application(subject: Subject, applied_ore: int) -> str:

@@ -64,11 +64,9 @@ class PublicGrant:
     @property
     def kind_word(self) -> str:
         """Return what was applied for in words."""
-        return (
-            changes.get_topic_words(self.topic, adds_time=self.adds_time)
-            if self.topic
-            else domain.KIND_WORDS[self.kind]
-        )
+        if self.topic:
+            return changes.get_topic_words(self.topic, adds_time=self.adds_time)
+        return domain.KIND_WORDS[self.kind]
 
     @property
     def direction_word(self) -> str:

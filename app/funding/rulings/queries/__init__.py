@@ -24,6 +24,7 @@ from app.funding.rulings import domain, models
 from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after, terms
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.core import clock
+from app.kernel.core.errors import DomainError
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared import Statement, execute, prepared
@@ -154,6 +155,13 @@ def find_decision_with_paragraph(
     return decision_row, db.require(find_recorded_decision(session, db.require(decision_row.record_id)))
 
 
+def get_decision_with_paragraph(session: Session, application_id: int) -> tuple[ApplicationDecision, RecordedDecision]:
+    effect = find_decision_with_paragraph(session, application_id)
+    if effect is None:
+        raise DomainError("agreement.nothing_decided")
+    return effect
+
+
 def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
     """Return the att-satser of a decision's § as they read now, after any rättelse."""
     return list(paragraph.clauses if decision.clauses is None else decision.clauses)
@@ -277,9 +285,7 @@ def get_grant_after_change(session: Session, application: Application, change: C
 
 def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
     """Say whether a proposal or a decision already gives the whole amount as one line."""
-    query = select(models.GrantLine.id).join(
-        ApplicationDecision, models.GrantLine.decision_id == ApplicationDecision.id
-    )
+    query = select(models.GrantLine.id).join(ApplicationDecision)
     query = query.where(
         ApplicationDecision.application_id == application_id,
         models.GrantLine.position == 0,

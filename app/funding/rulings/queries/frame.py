@@ -124,11 +124,6 @@ def map_agenda_usage(session: Session) -> dict[int, dict[int, int]]:
     return memo.memoize(session, "frame usage of agendas", load)
 
 
-def _sum_proposals_on_agendas(session: Session) -> dict[int, int]:
-    total = money.sum_by_key(pair for usage in map_agenda_usage(session).values() for pair in usage.items())
-    return {year: ore for year, ore in total.items() if ore}
-
-
 def load_frame_facts(
     session: Session,
     years: Collection[int] | None = None,
@@ -149,12 +144,13 @@ def load_frame_facts(
             here_reserved = queries.fetch_ore_by_year(
                 session, _select_reserved_by_year().where(Application.id == application.id)
             )
+    on_agenda = money.sum_by_key(pair for usage in map_agenda_usage(session).values() for pair in usage.items())
     return FrameFacts(
         frames={frame.year: frame.ore for frame in list_frames(session)},
         decided={year: ledger.committed(year) for year in ledger.by_year(Measure.GRANTED)},
         reserved=reserved[False],
         reserved_on_agenda=reserved[True],
-        on_agenda=_sum_proposals_on_agendas(session),
+        on_agenda={year: ore for year, ore in on_agenda.items() if ore},
         here=here,
         here_reserved=here_reserved,
     )

@@ -119,17 +119,14 @@ def _load_masked(session: Session) -> dict[Application, str]:
         .where(RecordedDecision.record_id.in_(records))
         .order_by(ApplicationDecision.id)
     )
-    earlier = {
-        application: texts[cited]
-        for application, record_id, label in superseded
-        if (cited := DecisionCited(record_id, label)) in texts
-    }
-    decided = select(Application).where(Application.decision_record_id.in_(records))
-    return earlier | {
-        application: texts[application.decision_cited]
-        for application in session.scalars(decided)
-        if application.decision_cited in texts
-    }
+    masked = {}
+    for application, record_id, label in superseded:
+        if (cited := DecisionCited(record_id, label)) in texts:
+            masked[application] = texts[cited]
+    for application in session.scalars(select(Application).where(Application.decision_record_id.in_(records))):
+        if application.decision_cited in texts:
+            masked[application] = texts[application.decision_cited]
+    return masked
 
 
 def _is_publishable(text: str, application: Application, masked_texts: Mapping[Application, str]) -> bool:

@@ -28,24 +28,33 @@ from app.kernel.text.swedish import capfirst
 
 @application_view(f"{ONE}/forslag", HANDLE_APPLICATION, GET_POST)
 def proposal(application: Application, _: Access) -> ViewResponse:
-    """Write the proposal; its att-satser are shown before it is saved."""
-    proposal_row = queries.find_proposal(db.session(), application.id)
-    position = find_position(db.session(), application.id)
+    """Write the proposal; its att-satser and its effect on the frame are shown before it is saved."""
+    session = db.session()
+    proposal_row = queries.find_proposal(session, application.id)
+    position = find_position(session, application.id)
     form = _build_form(application, proposal_row, position)
-    if _is_save_requested(form) and form.save_on_submit(proposals.save_proposal, application) is not None:
+    is_save_requested = form.validate_on_submit() and request.form.get("do") == "save"  # or else only a preview
+    if is_save_requested and form.save_on_submit(proposals.save_proposal, application) is not None:
         return _redirect_after_saving(application)
-    can_propose = application.state in proposals.PROPOSABLE
-    saved = queries.read_ruling(proposal_row) if proposal_row else None
-    template = "funding/rulings/proposal.html"
-    return _render_ruling_page(
-        template,
-        application,
-        form,
-        may=can_propose,
+    ruling = _get_preview_ruling(application, form)
+    cautions = list_ruling_cautions(session, application, ruling, form.lines) if ruling else []
+    return form.render(
+        "funding/rulings/proposal.html",
+        application=application,
+        may=application.state in proposals.PROPOSABLE,
         row=proposal_row,
-        saved=saved,
+        saved=queries.read_ruling(proposal_row) if proposal_row else None,
         position=position,
-        difference=find_difference(db.session(), application),
+        difference=find_difference(session, application),
+        lines=form.lines,
+        clauses=proposals.compose_clauses(session, application, ruling) if ruling else (),
+        cautions=list(map(capfirst, cautions)),
+        frame=frame_queries.load_frame_years(session, application=application, ruling=ruling),
+        full=get_full_amounts(form.lines),
+        previewed=form.is_submitted() and ruling is not None,
+        earlier=application_queries.list_application_chain(session, application)[1:],
+        comparison=queries.build_comparison(session, application, ruling=ruling),
+        otherwise=application_queries.list_requested_changes(session, application),
     )
 
 
@@ -54,15 +63,9 @@ def _redirect_after_saving(application: Application) -> ViewResponse:
         return redirect_to_page("applications.put_on_agenda", application.id, "Förslaget är sparat.")
     if find_difference(db.session(), application):
         return redirect_to_page("applications.proposal", application.id, "Förslaget är sparat.")
-    message = "Förslaget är sparat och står på dagordningen."
     if find_placement(db.session(), application) is None:  # an item in words, which may have been left as it was
         return redirect_to_page("applications.put_on_agenda", application.id, "Förslaget är sparat.")
-    return redirect_to_page("applications.workspace", application.id, message)
-
-
-def _is_save_requested(form: RulingForm) -> bool:
-    """Return whether a valid form was posted to be saved, not just previewed."""
-    return form.validate_on_submit() and request.form.get("do") == "save"
+    return redirect_to_page("applications.workspace", application.id, "Förslaget är sparat och står på dagordningen.")
 
 
 def _build_form(
@@ -79,28 +82,6 @@ def _build_form(
         proposal_row.version_id if proposal_row else 0,
         queries.build_subject(application).asked_end,
         application_id=application.id,
-    )
-
-
-def _render_ruling_page(template: str, application: Application, form: RulingForm, **values: object) -> ViewResponse:
-    """Render the form with a preview of its att-satser and its effect on the frame."""
-    session = db.session()
-    ruling = _get_preview_ruling(application, form)
-    frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
-    cautions = list_ruling_cautions(session, application, ruling, form.lines) if ruling else []
-    return form.render(
-        template,
-        application=application,
-        lines=form.lines,
-        clauses=proposals.compose_clauses(session, application, ruling) if ruling else (),
-        cautions=list(map(capfirst, cautions)),
-        frame=frame_years,
-        full=get_full_amounts(form.lines),
-        previewed=form.is_submitted() and ruling is not None,
-        earlier=application_queries.list_application_chain(session, application)[1:],
-        comparison=queries.build_comparison(session, application, ruling=ruling),
-        otherwise=application_queries.list_requested_changes(session, application),
-        **values,
     )
 
 

@@ -8,7 +8,7 @@ from app.funding.applications.domain import ApplicationEvent, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
 from app.funding.rulings.domain import OUTCOMES, Ruling, Stage
-from app.funding.rulings.models import ApplicationDecision, RecordedDecision
+from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.services.proposals import write_ruling
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Actor
@@ -43,22 +43,13 @@ def apply_ruling(
     paragraph: RecordedDecision,
     logged_as: str = "styrelsens beslut",
 ) -> None:
-    """Store an attested §'s ruling as the current round's decision, and put it in effect."""
+    """Store an attested §'s ruling as the current round's decision, and put it in effect.
+
+    This is the only path to an outcome (rule DEC).
+    """
     stated = queries.find_decision(session, application.id)  # as 0.1.0 and 0.2.0 kept it beforehand
     version = stated.version_id if stated else 0
-    row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
-    _put_in_effect(session, actor, application, row, paragraph, logged_as)
-
-
-def _put_in_effect(
-    session: Session,
-    actor: Actor | None,
-    application: Application,
-    decision: ApplicationDecision,
-    paragraph: RecordedDecision,
-    logged_as: str,
-) -> None:
-    """Put an attested § in effect; this is the only path to an outcome (rule DEC)."""
+    decision = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
     session.flush()
     total = queries.read_ruling(decision).total

@@ -44,9 +44,8 @@ def follow_proposal(
         if item.ruling:
             agenda_services.replace_ruling(session, actor, item, ruling)
         elif former:
-            _reword(
-                session, actor, application, item, queries.build_matter_ruling(session, application, former), ruling
-            )
+            former_ruling = queries.build_matter_ruling(session, application, former)
+            _reword(session, actor, application, item, former_ruling, ruling)
         briefs.renew_attached_brief(session, actor, application, item)
 
 

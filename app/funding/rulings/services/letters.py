@@ -40,10 +40,7 @@ def get_decision_and_letter(
     Raises:
         DomainError: ``agreement.nothing_decided`` before a § has been attested (rule DEC).
     """
-    effect = queries.find_decision_with_paragraph(session, application.id)
-    if effect is None:
-        raise DomainError("agreement.nothing_decided")
-    decision, paragraph = effect
+    decision, paragraph = queries.get_decision_with_paragraph(session, application.id)
     sent_letter = queries.find_letter(session, decision.id)
     if sent_letter is not None and sent_letter.file_version.data is not None:
         return decision, sent_letter.file_version.data
@@ -112,11 +109,9 @@ def send_letter(
             sources=[(application, "")],
         )
     verb = "skickade" if settings().smtp_host else "registrerade"
-    log_text = (
-        f"{verb} beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"
-        if count
-        else "registrerade beslutsmeddelandet, som skickas på papper"
-    )
+    log_text = "registrerade beslutsmeddelandet, som skickas på papper"
+    if count:
+        log_text = f"{verb} beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"
     if count and by_post:
         log_text += f"; till {pluralize(len(by_post), 'en person', 'personer')} skickas det på papper"
     record_audit(session, actor, application, "letter_sent", log_text)

@@ -4,7 +4,6 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.register.domain import MeetingAhead
-from app.association.register.domain.rulings import MatterRuling
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
@@ -179,8 +178,3 @@ def meeting_has_begun(session: Session, application: Application) -> bool:
     open_ids = {meeting.meeting_id for meeting in list_open_meetings(session)}
     placed_ids = {meeting.meeting_id for meeting in list_meetings_with_case(session, application)}
     return bool(placed_ids) and not placed_ids & open_ids
-
-
-def to_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
-    """Convert a normalised ruling to the form that an agenda item or a § holds."""
-    return queries.build_matter_ruling(session, application, ruling)

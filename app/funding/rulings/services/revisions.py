@@ -63,7 +63,7 @@ def check_revision(session: Session, application: Application, ruling: Ruling) -
     """
     if application.moved_in:
         raise DomainError("revision.moved_in")
-    current, _ = _get_effect(session, application)
+    current, _ = queries.get_decision_with_paragraph(session, application.id)
     if current.kind not in OUTCOMES:
         if ruling.kind in OUTCOMES:
             _check_still_postponed(session, application)
@@ -110,7 +110,7 @@ def revise_decision(
 
     account_before = payment_queries.get_account(session, initiative) if initiative else None
     signed_agreement = _find_signed_agreement(session, application)
-    previous, _ = _get_effect(session, application)
+    previous, _ = queries.get_decision_with_paragraph(session, application.id)
     decision = _build_row(session, application, ruling, previous.round, Stage.DECISION)
     decision.written_by = actor.name if actor else audit_log.SYSTEM_NAME
     decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
@@ -143,13 +143,6 @@ def revise_decision(
         payment_revising.adjust_money_after_revision(session, actor, initiative, before=account_before, cause=cause)
     session.flush()
     return decision
-
-
-def _get_effect(session: Session, application: Application) -> tuple[ApplicationDecision, RecordedDecision]:
-    effect = queries.find_decision_with_paragraph(session, application.id)
-    if effect is None:
-        raise DomainError("agreement.nothing_decided")
-    return effect
 
 
 def _find_signed_agreement(session: Session, application: Application) -> Agreement | None:
@@ -241,7 +234,9 @@ def _check_signed(session: Session, application: Application, current: Applicati
     if is_granted and current.kind not in GRANTING and application.extends_id is None:
         _check_revocation_is_annulled(session, application)
     if is_granted and not application.form.change:
-        _check_period_is_kept(application, ruling)
+        ends_on = ruling.ends_on or queries.find_applied_end(application)
+        if ends_on != application.ends_on:
+            raise DomainError("revision.period_agreed", field="ends_on", day=application.ends_on)
     if is_granted:
         alters_initiative = ruling.ends_on not in {None, application.ends_on}
     else:
@@ -261,11 +256,6 @@ def _check_revocation_is_annulled(session: Session, application: Application) ->
     record_id = application.decision_record_id
     if is_settled or record_id is None or not is_record_annulled(session, record_id):
         raise DomainError("revision.revoked")
-
-
-def _check_period_is_kept(application: Application, ruling: Ruling) -> None:
-    if (ruling.ends_on or queries.find_applied_end(application)) != application.ends_on:
-        raise DomainError("revision.period_agreed", field="ends_on", day=application.ends_on)
 
 
 def _changes_more_than_money(session: Session, application: Application) -> bool:
