@@ -15,7 +15,7 @@ _OUTSIDE = "it goes to an organisation, or to an address that the office sees an
 # The modules that send e-mail without asking ``may_email``, and why.
 UNGATED = {
     "association/accounts/notifications.py": "an invitation opens a closed account, and the rest is about the account",
-    "association/personal_links/notifications.py": "it replaces a link that still works",
+    "association/personal_links/services/renewing.py": "it replaces a link that still works",
     "association/reminders/services/arrivals.py": _SEATED,
     "decisions/budget_meeting/notifications.py": _OUTSIDE,
     "decisions/circulation/services/__init__.py": _SEATED,
@@ -32,7 +32,7 @@ UNGATED = {
     "records/record_requests/services/__init__.py": _ASKED_FOR,
     "reporting/annual_report/services/sending.py": _OUTSIDE,
     "site/messages/services/__init__.py": _OUTSIDE,
-    "site/public/notifications.py": "subscribers are no people in the register",
+    "site/public/services.py": "subscribers are no people in the register",
 }
 
 

@@ -56,16 +56,17 @@ def _select_notes(*, meeting_id: int, person_id: int) -> Statement:
 
 def compute_item_digests(items: tuple[agenda_queries.ItemRow, ...]) -> Digests:
     """Return the digests of each item's parts by item id, for detecting later changes."""
-    return {
-        str(item.id): compute_digests(
-            heading=item.heading,
-            presenter=item.presenter,
-            text=item.blocks,
-            proposal=item.clauses,
-            annexes=[(annex.title, annex.sha256) for annex in item.annexes],
-        )
-        for item in items
-    }
+    return {str(item.id): _digest_item(item) for item in items}
+
+
+def _digest_item(item: agenda_queries.ItemRow) -> Mapping[str, str]:
+    return compute_digests(
+        heading=item.heading,
+        presenter=item.presenter,
+        text=item.blocks,
+        proposal=item.clauses,
+        annexes=[(annex.title, annex.sha256) for annex in item.annexes],
+    )
 
 
 class ReadingStatus(NamedTuple):
@@ -160,6 +161,10 @@ def find_person_of_login(session: Session, *, login_id: int, user_id: int) -> in
         .where(LoginSession.id == login_id, User.id == user_id)
         .where(LoginSession.revoked_at.is_(None), User.closed_at.is_(None))
     )
+
+
+def find_meeting(session: Session, meeting_id: int) -> Meeting | None:
+    return session.get(Meeting, meeting_id)
 
 
 def find_note(session: Session, **filters: object) -> PrivateNote | None:

@@ -9,6 +9,7 @@ import hmac
 from base64 import urlsafe_b64encode
 from collections.abc import Iterable
 from hashlib import sha256
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -17,13 +18,15 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.meetings import SentPapers
 from app.meetings.agenda.queries.sent import find_sent_papers
 from app.meetings.agenda.services import tokens
 from app.meetings.reader import domain, queries
+
+if TYPE_CHECKING:
+    from app.meetings.agenda.models import Meeting
 
 _HASH_LENGTH = 4  # characters for each annex: a proxy limits the size of a header
 
@@ -52,7 +55,7 @@ def may_stay(session: Session, receipt: str) -> bool:
         return False
     user_id, login_id, meeting_id, day, version, hashes = content.split(".")
     person_id = queries.find_person_of_login(session, login_id=int(login_id), user_id=int(user_id))
-    meeting = session.get(Meeting, int(meeting_id))
+    meeting = queries.find_meeting(session, int(meeting_id))
     if person_id is None or meeting is None or meeting.day.slug != day or not may_be_saved(meeting):
         return False
     # The device may have no session, so the reader's present rights are rebuilt from the receipt's ids.
