@@ -376,8 +376,11 @@ def map_grounds(session: Session, kind: Kind, ids: Collection[int] | None = None
     if ids is not None and not ids:
         return {}
     session.flush()
-    serial = secrecy_cache.get_cache(session.connection()).serial  # keeps an outdated memo from being used
-    grounds = memo.memoize(session, f"secret {_name(kind)} {serial}", lambda: _load_grounds(session, _name(kind)))
+    if session.get_bind().dialect.name == "postgresql" and not db.is_read_only(session):
+        grounds = _load_grounds(session, _name(kind))  # a writer must see a mark that another has just committed
+    else:
+        serial = secrecy_cache.get_cache(session.connection()).serial  # keeps an outdated memo from being used
+        grounds = memo.memoize(session, f"secret {_name(kind)} {serial}", lambda: _load_grounds(session, _name(kind)))
     return grounds if ids is None else {row_id: grounds[row_id] for row_id in ids if row_id in grounds}
 
 
