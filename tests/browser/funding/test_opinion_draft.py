@@ -54,7 +54,7 @@ def test_a_draft_is_its_writers_until_it_is_sent_removed_old_or_secret(live_serv
     expect(page.get_by_role("radio", name="Avstyrker")).to_be_checked()
     axe(page)
     page.get_by_role("button", name="Skicka yttrandet").click()
-    expect(page.locator("html.js-ready #yttrande:not(:has(textarea))")).to_contain_text(REASON)
+    expect(page.locator("html.js-ready #yttrande:has(details)")).to_contain_text(REASON)
     assert page.evaluate("localStorage.length") == 0
 
     write(page, per)

@@ -6,7 +6,6 @@ from playwright.sync_api import expect
 
 from app.funding.applications.domain import ApplicationState
 from app.kernel.core.actor import Role
-from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.services import agenda
 from tests.browser.meetings.test_replying import get_user
 from tests.factories import cycle
@@ -29,8 +28,8 @@ def load_final_steps(session):
     create_application(session, state=ApplicationState.DECIDED)
     meeting = make.create_seed_meeting(session, world)
     for number in range(12):
-        # Each lacks a proposal, and so gets a note.
-        agenda.add_item(session, actor=None, meeting=meeting, heading=f"Plan {number}", kind=ItemKind.DECISION)
+        # Each cites an annex that does not exist, and so gets a note.
+        agenda.add_item(session, actor=None, meeting=meeting, heading=f"Plan {number}", background="Se bilaga 40.")
 
 
 def check_page(page, path, label):

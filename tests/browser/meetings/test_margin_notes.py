@@ -5,7 +5,6 @@ from itertools import pairwise
 from playwright.sync_api import expect
 
 from app.kernel.core.actor import Role
-from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.services import agenda
 from tests.browser.meetings.test_phone import measure
 from tests.factories import meetings as make
@@ -14,8 +13,8 @@ from tests.factories.people import create_world
 
 def load_summons_with_many_notes(session):
     meeting = make.create_seed_meeting(session, create_world(session))
-    for number in range(1, 9):
-        agenda.add_item(session, actor=None, meeting=meeting, heading=f"Plan {number}", kind=ItemKind.DECISION)
+    for number in range(1, 9):  # each cites an annex that does not exist
+        agenda.add_item(session, actor=None, meeting=meeting, heading=f"Plan {number}", background="Se bilaga 40.")
 
 
 def test_notes_are_seen_with_their_marks_and_an_answer_leads_to_the_next(live_server, clock, open_page, enter):
@@ -23,7 +22,7 @@ def test_notes_are_seen_with_their_marks_and_an_answer_leads_to_the_next(live_se
     enter(page, Role.DIRECTOR)
     page.goto("/sammantraden/2017-02-24/kallelse")
     questions = page.locator(".paper-note[data-note^='item:']")
-    keys = [note.get_attribute("data-note") for note in questions.all()[1:]]  # the first is the seed meeting's
+    keys = [note.get_attribute("data-note") for note in questions.all()]
     assert len(keys) == 8
     note = page.locator(f"[data-note='{keys[5]}']")
     mark = page.locator(".paper-sheet h3:has-text('Plan 6')")

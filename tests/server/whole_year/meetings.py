@@ -47,6 +47,8 @@ class Meeting:
 
     def summon(self, *coming: Person) -> None:
         self.open_page("Granska och skicka kallelsen")
+        if self.director.has("a", "resultatet av kontrollen"):  # a long annex; in a browser a script follows the link
+            self.director.follow("resultatet av kontrollen")
         self._answer_questions().press("Skicka kallelsen till")
         for member in coming:
             member.open_mail("/sammantraden/svar/").press("Jag kommer")

@@ -230,7 +230,11 @@ FACTS = [
         "applications.prepare:meets_on",
         {"with_group..reported": move_group_meeting},
         # The summons and the report that have been sent are named after the day.
-        stays_in={"with_group": "page:registry.case", "summoned": "page:meetings.agenda", "opened": SIGNED_MINUTES},
+        stays_in={
+            "with_group": "page:registry.case page:registry.index",
+            "summoned": "page:meetings.agenda",
+            "opened": SIGNED_MINUTES,
+        },
     ),
     Fact(
         "the group's position",
