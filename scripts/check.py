@@ -52,6 +52,7 @@ _TESTS_BY_PREFIX = {
     "docs/operations/": ("tests/server", "tests/releases/test_upgrade.py"),
     "docs/": (),
     "changelog.d/": (),
+    "upgrade-notes/": ("tests/releases/test_upgrade.py",),
     "static/": (),
     "biome.jsonc": (),
     "tsconfig": (),

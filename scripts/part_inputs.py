@@ -25,7 +25,7 @@ _DOCS_OF_THE_PROGRAM = ("docs/handbok/", "docs/operations/install/")
 # Patterns, since they also find a module that is named in a string and run in another process.
 _FROM_IMPORT = re.compile(r"from (tests[\w.]*) import (\([^)]*\)|.*)")
 _MODULE = re.compile(r"\btests(?:\.\w+)+")
-_DOCS_PATH = re.compile(r'"((?<=/ ")docs(?=")|docs/[\w./-]*|changelog\.d|[A-Z]+\.md)')
+_DOCS_PATH = re.compile(r'"((?<=/ ")docs(?=")|(?:docs|upgrade-notes)/[\w./-]*|changelog\.d|[A-Z]+\.md)')
 
 
 def list_inputs(root: Path, part: str, files: Collection[str]) -> set[str]:
@@ -58,7 +58,7 @@ def _is_shared(path: str) -> bool:
 def _is_doc(path: str) -> bool:
     if "/" not in path:
         return path.endswith(".md")
-    return path.startswith(("docs/", "changelog.d/")) and not path.startswith(_DOCS_OF_THE_PROGRAM)
+    return path.startswith(("docs/", "changelog.d/", "upgrade-notes/")) and not path.startswith(_DOCS_OF_THE_PROGRAM)
 
 
 def _is_test_module(path: str) -> bool:

@@ -164,6 +164,7 @@ EVERY_PART = f"machines browser {INTEGRATION} server unit"
         ("docs/development/testing.md", "browser server"),
         ("README.md", "server"),
         ("changelog.d/new.md", "server"),
+        ("upgrade-notes/new.md", "server"),
         ("docs/reference/meeting.schema.json", "browser server unit"),
     ],
 )

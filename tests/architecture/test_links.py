@@ -12,7 +12,7 @@ from tests.architecture.shape import ROOT
 FENCE = re.compile(r"^ *```.*?^ *```", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\]\((?![a-z]+:|/)([^)\s]+)\)")
 DOCS_PATH = re.compile(r"(?<![\w/])docs/[\w./-]*[\w/](?![\w{])")
-SOURCES = ("app", "changelog.d", "docs", "requirements", "scripts", "static", "templates")
+SOURCES = ("app", "changelog.d", "docs", "requirements", "scripts", "static", "templates", "upgrade-notes")
 SUFFIXES = {".py", ".md", ".html", ".js", ".css", ".sh", ".in", ".toml", ".yaml", ".conf"}
 
 
@@ -48,7 +48,8 @@ def list_commands(group: click.Group, prefix: str) -> dict[str, click.Command]:
 
 
 def test_relative_links_lead_to_existing_files_and_headings():
-    bases = {page: page.parent for page in [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]}
+    pages = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("upgrade-notes/*.md")]
+    bases = {page: page.parent for page in pages}
     bases |= dict.fromkeys(ROOT.glob("changelog.d/*.md"), ROOT)  # they end up in CHANGELOG.md
 
     broken = {page: list_broken_links(page, base) for page, base in bases.items()}
@@ -80,7 +81,7 @@ def test_cited_docs_paths_and_adrs_exist():
 
 
 def test_every_page_is_in_an_index():
-    for index, pattern in (("docs", "[odr]*/*.md"), ("docs/development/adr", "0*.md")):
+    for index, pattern in (("docs", "[odr]*/*.md"), ("docs/development/adr", "0*.md"), ("upgrade-notes", "[!R]*.md")):
         folder = ROOT / index
         linked = {folder / link for link in LINK.findall((folder / "README.md").read_text("utf-8"))}
 

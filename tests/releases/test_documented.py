@@ -13,7 +13,7 @@ from app.documents.kinds import KINDS
 from tests.conftest import build_settings
 from tests.releases.test_variables import list_variables
 
-FOLDERS = ("docs/operations", "docs/reference", "docs/handbok")  # without the upgrade steps, which name what is gone
+FOLDERS = ("docs/operations", "docs/reference", "docs/handbok")  # without the upgrade notes, which name what is gone
 PAGES = [ROOT / "README.md", *(path for folder in FOLDERS for path in sorted((ROOT / folder).glob("*.md")))]
 SYSTEM_PATHS = ("/etc/", "/home", "/mnt/", "/opt/", "/root", "/usr/", "/var/", "/favicon")  # the last is for nginx
 

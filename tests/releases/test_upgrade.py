@@ -212,7 +212,7 @@ def test_no_copy_is_taken_of_a_new_database(installation: Flask, database: Path)
 
 
 def test_the_guides_copy_from_a_checkout_never_overwrites_a_database(tmp_path: Path):
-    guide = (ROOT / "docs/operations/upgrade/0.1.0.md").read_text("utf-8")
+    guide = (ROOT / "upgrade-notes/0.1.0.md").read_text("utf-8")
     steps = re.findall(r"## Moving to an installed.*?```sh\n(.*?)```", guide, re.DOTALL)[0]
     old, home = tmp_path / "CHECKOUT/var/klubba.sqlite3", tmp_path / "home"
     old.parent.mkdir(parents=True)

@@ -24,9 +24,10 @@ def list_packages(path):
 
 
 def test_the_image_installs_the_documented_packages():
-    documented = list_packages("docs/operations/fleet.md")
+    for_a_fleet = re.findall(r"^apt install (.+)", (ROOT / "docs/operations/fleet.md").read_text("utf-8"), re.MULTILINE)
+    documented = list_packages("docs/operations/install.md") | set(for_a_fleet)
 
-    assert documented == list_packages("docs/operations/install.md") | {"bubblewrap"}
+    assert for_a_fleet == ["bubblewrap"]
     assert list_packages("Containerfile") == documented - ON_THE_HOST | IN_FULL_DEBIAN
 
 

@@ -1,4 +1,4 @@
-"""The command ``klubba audit decisions``; docs/reference/cli.md describes its output."""
+"""The command ``klubba audit decisions``; docs/reference/audits.md describes its output."""
 
 import json
 

@@ -97,4 +97,6 @@ def sweep() -> None:
         if has_known_schema and has_its_files and are_few and compare_and_note_seal():
             _remove_unreferenced(leftovers)
         else:
-            log.warning("Filerna i %s städas inte: databasen kan vara fel (docs/operations/backup.md).", files.location)
+            log.warning(
+                "Filerna i %s städas inte: databasen kan vara fel (docs/operations/troubleshooting.md).", files.location
+            )

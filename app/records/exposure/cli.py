@@ -1,6 +1,6 @@
 """The command ``klubba audit secrecy``, which lists confidential items that have been published or e-mailed.
 
-docs/operations/old-data.md describes its output.
+docs/reference/audits.md describes its output.
 """
 
 from collections.abc import Iterator, Sequence
