@@ -60,8 +60,8 @@ from app.kernel.core import clock, errors, money
 from app.kernel.database import db, storage
 from app.kernel.database.storage_factory import create_storage
 from app.kernel.http import authz, base_url, health_page, logs, menu, metrics_page, ui, web
-from app.kernel.http.retrying import RetryingFlask
-from app.kernel.http.routing import PlainRule
+from app.kernel.http.retries import RetryingFlask
+from app.kernel.http.url_rules import PlainRule
 from app.kernel.ops import startup
 from app.meetings.agenda import wiring as agenda
 from app.meetings.attendance_list import wiring as attendance_list

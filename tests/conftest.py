@@ -30,7 +30,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db, engines
 from app.kernel.http import ui
 from app.kernel.mail.outbox import OutboxMessage
-from app.reporting.surveys.routes import answering
+from app.reporting.surveys.routes import respondent_pages
 from tests.support import (
     compiled,
     costs,
@@ -241,7 +241,7 @@ def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
     shared_app.extensions.pop("worked_at", None)
     shared_app.extensions.pop("worked_for", None)
     # Its key is a log entry's id and the time, which the next test may repeat.
-    shared_app.extensions.get("state", {}).pop(answering._load_secret_names.__wrapped__, None)
+    shared_app.extensions.get("state", {}).pop(respondent_pages._load_secret_names.__wrapped__, None)
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from pathlib import Path
 import click
 
 from app.association.inbox import queries
-from app.association.inbox.services import fetching
+from app.association.inbox.services import fetch_job
 from app.devtools import bench
 from app.devtools.bench import reference
 from app.kernel.core import clock
@@ -31,7 +31,7 @@ def _time_batches() -> float:
     def time_batch() -> float:
         nonlocal has_more
         start = time.process_time()
-        has_more = fetching.fetch_post()
+        has_more = fetch_job.fetch_post()
         return time.process_time() - start
 
     seconds = 0.0

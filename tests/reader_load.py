@@ -30,7 +30,7 @@ from PIL import Image
 from reportlab.pdfgen.canvas import Canvas
 
 from app import create_app
-from app.association.personal_links.queries import unpacking
+from app.association.personal_links.queries import link_search
 from app.association.personal_links.services.kinds import list_kinds
 from app.config import Settings
 from app.documents.file_text.documents import read_file
@@ -41,16 +41,17 @@ from app.documents.letterhead.uploads import clean_template
 from app.documents.pdf.comparison import compare_pdfs
 from app.documents.pdf.paper_text import read_pages
 from app.documents.screening.queries.scanners import scan_file
-from app.documents.word.returned import read_returned
+from app.documents.word.reviewed_copy import read_returned
 from app.finance.books.documents import parse_books_file
-from app.finance.budget.domain.pasting import parse_pasted_table
+from app.finance.budget.domain.pasted_budget import parse_pasted_table
 from app.funding.calls.domain.form_blocks import read_blocks
 from app.imports.existing_data.documents import read_source
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
-from app.kernel.text import emails, table_reader
+from app.kernel.text import emails
 from app.kernel.text.parsing import ParseError
-from app.meetings.agenda.domain.headings import read_agenda
+from app.kernel.text.spreadsheets import table_reader
+from app.meetings.agenda.domain.items.headings import read_agenda
 from app.meetings.agenda.forms import NewHeadingsForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.review.services.word_files import read_edits
@@ -142,7 +143,7 @@ def read_budget(text: str) -> object:
 
 
 def search_links(content: bytes) -> object:
-    return unpacking.search(content, [kind.shape for kind in list_kinds()], seconds=READING_CAP.seconds)
+    return link_search.search(content, [kind.shape for kind in list_kinds()], seconds=READING_CAP.seconds)
 
 
 def paste_agenda(text: str) -> None:

@@ -27,7 +27,7 @@ from app.kernel.database import db
 from app.kernel.ops import backup_convert
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.agenda.queries import get_meeting_on
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.services.summons import send_summons
 from tests.support import postgres
 
 YEARS = 10
@@ -75,7 +75,7 @@ def _copy_to_postgresql(source: Flask) -> Flask:
 def _try_summons(app: Flask) -> None:
     with app.app_context(), db.new_session() as session:
         meeting = get_meeting_on(session, bench.LARGE_MEETING)
-        summoning.send_summons(session, actor=None, meeting=meeting, after_version=0)
+        send_summons.send_summons(session, actor=None, meeting=meeting, after_version=0)
         session.flush()
 
 

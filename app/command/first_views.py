@@ -17,7 +17,7 @@ from app.kernel.core.days import date_slug
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import SessionUser
-from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meetings_in_states
+from app.meetings.agenda.queries.meeting.meetings import find_latest_meeting, list_meetings_in_states
 from app.meetings.minutes.domain.facts import WRITING_STATES
 
 log = logging.getLogger(__name__)

@@ -6,9 +6,9 @@ from datetime import date
 from typing import Any
 
 from app.devtools.seed_files import read_seed
-from app.kernel.text.notation import Notation, parse_notation
-from app.kernel.text.rich_text import RichText
-from app.kernel.text.stored_text import is_plain, pack_texts
+from app.kernel.text.rich.notation import Notation, parse_notation
+from app.kernel.text.rich.rich_text import RichText
+from app.kernel.text.rich.stored_text import is_plain, pack_texts
 
 Answers = dict[str, dict[str, Any]]
 

@@ -6,7 +6,7 @@ from typing import Any
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
 from app.kernel.core import money
 from app.kernel.database import outages
-from app.kernel.text.notes import Answer, Note, NoteKind
+from app.kernel.text.margin_notes import Answer, Note, NoteKind
 
 CLAUSES = (
     (

@@ -14,7 +14,7 @@ from app.decisions.notice_board.wiring import watch_boards
 from app.fleet import loading
 from app.fleet.register import ClosedError, Register, Tenant
 from app.kernel.http import admission, logs, warm_up
-from app.kernel.text import lemmas
+from app.kernel.text import search_keys
 
 _POOL_SIZE = 2
 _IDLE_SECONDS = 300  # after which an association's database connections are closed
@@ -96,7 +96,7 @@ def create_dispatcher(env: MutableMapping[str, str]) -> Dispatcher:
     warm_up.configure_models()
     with warm_up.freeze_loaded_objects():
         dispatcher = Dispatcher(register.list_tenants())
-        lemmas.load_dictionary()
+        search_keys.load_dictionary()
         if dispatcher.apps:
             warm_up.share_templates(list(dispatcher.apps.values()))
     return dispatcher

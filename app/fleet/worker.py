@@ -27,7 +27,7 @@ from app.kernel.jobs import worker
 from app.kernel.jobs.changes import read_change_mark
 from app.kernel.mail import outbox
 from app.kernel.mail.transport import create_mailer
-from app.kernel.text import lemmas
+from app.kernel.text import search_keys
 
 LONGEST_REST = 900  # seconds between two looks for work, when nothing changes
 _SHORTEST_REST = 60  # the shortest delay before a job or an e-mail is tried again
@@ -225,7 +225,7 @@ class FleetWorker:
         self._slots: dict[object, _Slots] = {}
         with warm_up.freeze_loaded_objects():
             self.apps = loading.load_apps(tenants, pool_size=1, serving=False)
-            lemmas.load_dictionary()  # or it is read while a database is locked
+            search_keys.load_dictionary()  # or it is read while a database is locked
         self._loops = [
             _Loop(tenant, self.apps[tenant.name], self, phase=number / len(tenants))
             for number, tenant in enumerate(tenants, 1)

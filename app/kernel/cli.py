@@ -31,7 +31,7 @@ from app.kernel.ops.backup_database import translate_errors
 from app.kernel.ops.progress import show_progress
 from app.kernel.ops.upgrade import delete_old_copies, restored, upgrade_database
 from app.kernel.text.json_files import ImportRefused
-from app.kernel.text.lemmas import load_dictionary
+from app.kernel.text.search_keys import load_dictionary
 from app.kernel.text.swedish import format_datetime
 
 db_commands = AppGroup("db", help="Migrate or copy the database.")

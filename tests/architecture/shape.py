@@ -34,7 +34,7 @@ APPLICATION_PARTS = {
 SHARED_MODULES = (
     "app.meetings.minutes.forms.rulings",
     "app.decisions.matters.routes",
-    "app.meetings.agenda.routes.listing",
+    "app.meetings.agenda.routes.meeting.meeting_list",
 )
 # What each of the lower layers may import, also from another package.
 _READING = {"queries", "policies", "models", "domain"}

@@ -42,7 +42,7 @@ def describe(amount):
 @pytest.mark.parametrize(
     ("changed", "tests", "packages"),
     [
-        (["app/funding/payments/services/revising.py"], PAYMENTS, {"funding/payments"}),
+        (["app/funding/payments/services/revisions.py"], PAYMENTS, {"funding/payments"}),
         (["templates/funding/payments/removed.html"], PAYMENTS, {"funding/payments"}),
         (["tests/unit/funding/payments/test_removed.py", "README.md", "docs/README.md"], set(), set()),
         (["tests/integration/funding/payments/conftest.py"], {"tests/integration/funding/payments"}, set()),

@@ -5,7 +5,7 @@ import ast
 from jinja2 import meta, nodes
 
 from app.config import ROOT
-from app.kernel.mail.templating import _environment
+from app.kernel.mail.templates import _environment
 from tests.architecture import syntax
 
 TEMPLATES = ROOT / "templates"

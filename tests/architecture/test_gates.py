@@ -174,7 +174,7 @@ WRONG_IMPORTS = [
     ("documents.word.renderer", "flask_wtf", "no-http-below-routes"),
     ("finance.statements.queries", "app.funding.payments.models", "one-ledger"),
     ("finance.budget.services.outside", "app.finance.budget.services.effects", "one-gate"),
-    ("decisions.matters.services.recount", "app.meetings.minutes.domain.questions", "independent-audit"),
+    ("decisions.matters.services.recount", "app.meetings.minutes.domain.voting.question_results", "independent-audit"),
 ]
 
 
@@ -253,7 +253,7 @@ def test_coverage_gate_requires_full_coverage_of_business_logic():
         return {
             "files": {
                 "app/meetings/agenda/domain.py": domain,
-                "app/meetings/agenda/services/agenda.py": whole,
+                "app/meetings/agenda/services/items/agenda.py": whole,
                 "app/meetings/agenda/routes.py": {
                     "summary": {"percent_covered": rest, "covered_lines": rest, "num_statements": 100}
                 },

@@ -24,16 +24,16 @@ SHARED = {
         funding/agreements/forms:granted site/search/queries/sources:parts
         kernel/database/append_only:SEALED_TABLES kernel/database/append_only:ERASABLE_COLUMNS
         kernel/database/append_only:ERASABLE_ONCE_SET records/erasure/queries/links:_map_links
-        records/erasure/queries/scanning:map_typed_columns
+        records/erasure/queries/passage_search:map_typed_columns
         kernel/database/secrecy:MARKS kernel/database/secrecy:LINKS kernel/database/secrecy:_write_query
         kernel/database/secrecy:_choose_kinds association/personal_links/domain:_compile_paths
         kernel/database/secrecy:_select_covered decisions/own_duties/queries:_select_duties
         kernel/database/counters:_next_id_statement kernel/database/exchange/__init__:fields
         kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
-        kernel/database/s3_storage:_get_api_loader kernel/mail/templating:_environment
+        kernel/database/s3_storage:_get_api_loader kernel/mail/templates:_environment
         site/handbook/queries:load_chapter site/handbook/queries:load_search_index site/navigation/queries:load_index
-        kernel/text/lemmas:_dictionary records/archive/documents:_get_jinja_environment
+        kernel/text/search_keys:_dictionary records/archive/documents:_get_jinja_environment
         records/archive/services/__init__:_load_schema imports/existing_data/queries:_map_models_by_table
         records/personal_data/queries:find_naming_table records/personal_data/queries:find_join_path
         documents/pdf/libreoffice:_read_template_fonts kernel/ops/schema:_read_check_values
@@ -43,17 +43,19 @@ SHARED = {
         association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in
         documents/letterhead/__init__:apply_branding documents/pdf/libreoffice:to_preview_pdf
         documents/word/prose:merge_run_props documents/word/renderer:_compile_template
-        funding/applications/domain/tailoring:list_sections
+        funding/applications/domain/call_form:list_sections
         funding/applications/forms/section:_get_cached_form_class kernel/ops/startup:_find_misspelt
-        kernel/text/lemmas:_word_forms kernel/text/lemmas:_inner_forms kernel/text/number_formats:_parse_format
-        kernel/text/swedish:format_day kernel/text/word_styles:_qualify
+        kernel/text/search_keys:_word_forms kernel/text/search_keys:_inner_forms
+        kernel/text/spreadsheets/number_formats:_parse_format
+        kernel/text/swedish:format_day kernel/text/word/word_styles:_qualify
         reporting/goals/domain/scb:_parse_labels imports/existing_data/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states
         site/search/services/__init__:_tokenize_line kernel/database/db:_make_tuple_type
         meetings/reader/routes/annexes:_render_document meetings/reader/routes/file_texts:render_text
     """,
     "keyed by the SHA-256 of a file that the association's own rows name": """
-        meetings/agenda/routes/annex_pages:_load_page_sizes meetings/agenda/routes/annex_pages:_render_page_image
+        meetings/agenda/routes/annexes/annex_pages:_load_page_sizes
+        meetings/agenda/routes/annexes/annex_pages:_render_page_image
         meetings/reader/routes/file_texts:_read meetings/reader/routes/annexes:_prints_everything
     """,
     "keyed by the association's secret, or by a path in its settings": """

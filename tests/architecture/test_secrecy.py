@@ -10,7 +10,7 @@ import re
 from app.config import ROOT
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import queue_mail
-from app.kernel.mail.templating import find_secret_case
+from app.kernel.mail.templates import find_secret_case
 from tests.architecture import syntax
 from tests.architecture.test_screening import get_name, is_public, list_callees, read_sources
 
@@ -19,13 +19,13 @@ MARK = re.compile(r"confidentiality_(provision|marked_on)|behind_closed_doors|\.
 NAMES_A_MARK = {
     "sets, shows, copies or exports the mark itself": """
         app/association/register app/imports/existing_data/services/register.py
-        app/meetings/agenda/services/agenda.py app/meetings/agenda/services/annexes.py
-        app/meetings/agenda/services/linking.py app/meetings/corrections/services/__init__.py
-        app/meetings/agenda/services/marks.py app/meetings/agenda/services/offers.py
-        app/meetings/agenda/services/waiting.py app/meetings/minutes/exchange.py
-        app/meetings/minutes/forms/added_files.py app/meetings/minutes/services/added_files.py
-        app/meetings/minutes/services/outcomes.py app/meetings/minutes/services/writing.py
-        app/reporting/annual_report/services/adopting.py
+        app/meetings/agenda/services/items/agenda.py app/meetings/agenda/services/annexes/annex_files.py
+        app/meetings/agenda/services/items/case_links.py app/meetings/corrections/services/__init__.py
+        app/meetings/agenda/services/items/secrecy_marks.py app/meetings/agenda/services/annexes/annex_offers.py
+        app/meetings/agenda/services/items/waiting_matters.py app/meetings/minutes/exchange.py
+        app/meetings/minutes/forms/added_files.py app/meetings/minutes/services/paragraphs/added_files.py
+        app/meetings/minutes/services/decision/outcomes.py app/meetings/minutes/services/paragraphs/paragraph_edits.py
+        app/reporting/annual_report/services/adoption.py
         templates/association/register templates/meetings/agenda/rename_annex.html
         templates/meetings/minutes/add_file.html
     """,
@@ -36,11 +36,12 @@ NAMES_A_MARK = {
         app/decisions/public_minutes/routes.py app/reporting/annual_report/routes/__init__.py
     """,
     "records that the doors were closed, in the minutes and on the wall": """
-        app/meetings/minutes/domain app/meetings/minutes/queries/writing.py templates/meetings/minutes/_course.html
+        app/meetings/minutes/domain app/meetings/minutes/queries/draft_rows.py templates/meetings/minutes/_course.html
     """,
     "reads ItemRow.secrecy or AnnexRow.secrecy, which the query fills in": """
-        app/decisions/public_minutes/services.py app/meetings/agenda/documents.py app/meetings/agenda/queries/by_link.py
-        app/meetings/agenda/queries/meetings.py templates/meetings/agenda/_rows.html
+        app/decisions/public_minutes/services.py app/meetings/agenda/documents.py
+        app/meetings/agenda/queries/summons/personal_links.py
+        app/meetings/agenda/queries/meeting/meetings.py templates/meetings/agenda/_rows.html
         app/funding/preparation/queries/round_table.py
     """,
 }
@@ -83,7 +84,8 @@ ASK_NOTHING = {
         site.handbook.routes:picture site.trial.routes.guide:show
     """,
     "the time and place of meetings, and no item": """
-        meetings.agenda.routes.replying:reply meetings.calendar.routes:own_feed meetings.calendar.routes:public_feed
+        meetings.agenda.routes.summons.replies:reply meetings.calendar.routes:own_feed
+        meetings.calendar.routes:public_feed
     """,
     "a notice names a meeting and its §§; its decisions come from site.public, which asks": """
         decisions.notice_board.routes.public:feed decisions.notice_board.routes.public:index
@@ -157,8 +159,8 @@ def test_whatever_queues_a_matter_names_its_origin():
 
     assert len(calls) > 1
     assert {path for path, keywords in calls if "origin" not in keywords} == {
-        "funding/preparation/services/handover.py",  # a group's name and a day; its report is an annex
-        "meetings/agenda/services/carrying.py",  # linked to its item through earlier_item_id
+        "funding/preparation/services/board/send_to_board.py",  # a group's name and a day; its report is an annex
+        "meetings/agenda/services/items/requeue.py",  # linked to its item through earlier_item_id
     }, "pass origin=, so that the matter is secret with what it is made from"
 
 
@@ -169,7 +171,7 @@ def test_nobody_goes_around_the_outbox_door():
     assert list_callers("OutboxMessage") == {"kernel/mail/outbox.py"}, "queue e-mail with queue_rendered"
     assert list_callers("Approval") == {"documents/secrecy/queries.py"}, "get an approval from find_approval"
     assert {path for path, source in read_sources().items() if re.search(r"is_neutral=", source)} == {
-        "kernel/mail/templating.py",
+        "kernel/mail/templates.py",
         "meetings/agenda/notifications.py",  # a closed summons, and a cancellation
     }, "set is_neutral in the template, where test_secret_mail.py checks what it prints"
 

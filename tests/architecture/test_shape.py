@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app import PACKAGES
 from app.kernel.database import db
-from app.kernel.database.prepared import execute
+from app.kernel.database.prepared_statements import execute
 from tests.architecture import shape
 
 # One deliberate violation per rule: the file, what it holds, and what is found.

@@ -1,4 +1,4 @@
-"""Only ``kernel/text/word_runs.py`` turns a Word run into text. A reader that picks out ``w:t`` drops signs."""
+"""Only ``kernel/text/word/word_runs.py`` turns a Word run into text. A reader that picks out ``w:t`` drops signs."""
 
 import re
 from pathlib import Path
@@ -11,16 +11,16 @@ DOCX_IMPORT = re.compile(r"^\s*(?:from|import) docx\b", re.MULTILINE)
 DOCX_TEXT = re.compile(r"\.(?:paragraphs|runs|tables|iter_inner_content)\b(?! import)|docx\.text\b")
 # The number of places in each file, so that a new one in a listed file is found too.
 ALLOWED = {
-    "kernel/text/word_runs.py": 2,
+    "kernel/text/word/word_runs.py": 2,
     # These put a mark into the file before it is read.
-    "kernel/text/word_reader.py": 1,
-    "documents/word/returned.py": 1,
+    "kernel/text/word/word_reader.py": 1,
+    "documents/word/reviewed_copy.py": 1,
     # These edit or measure a template's text in place, and leave its other elements as they are.
     "documents/letterhead/__init__.py": 2,
-    "documents/letterhead/cleaning.py": 7,
+    "documents/letterhead/cleanup.py": 7,
     "documents/letterhead/styles.py": 2,
     "documents/word/ooxml.py": 2,
-    "documents/word/paging.py": 1,
+    "documents/word/page_sections.py": 1,
     "documents/word/preprocessor.py": 1,
     "documents/word/template_tables.py": 5,
     "documents/word/validation.py": 1,
@@ -30,8 +30,8 @@ ALLOWED = {
     "documents/screening/queries/scanners.py": 2,
     # Excel, PowerPoint and OpenDocument.
     "documents/file_text/queries.py": 2,
-    "kernel/text/sheet_objects.py": 2,
-    "kernel/text/workbook_reader.py": 2,
+    "kernel/text/spreadsheets/sheet_objects.py": 2,
+    "kernel/text/spreadsheets/workbook_reader.py": 2,
 }
 
 

@@ -6,8 +6,8 @@ from typing import Any
 from playwright.sync_api import Locator, expect
 
 from app.funding.applications.domain.budget import FINANCIER_WORDS
+from app.funding.applications.domain.call_form import TailoredForm, list_sections
 from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Field, FieldType, Section
-from app.funding.applications.domain.tailoring import TailoredForm, list_sections
 from tests.browser.acts import Visitor
 
 Answers = Mapping[str, Any]

@@ -6,7 +6,7 @@ import random
 import pytest
 from playwright.sync_api import Page, expect
 
-from app.kernel.text.rich_text import has_words
+from app.kernel.text.rich.rich_text import has_words
 from tests.browser.test_pasting import PASTE, expect_saved, get_host, line_break, page, paste, read_blocks, write
 
 pytestmark = pytest.mark.thorough(reason="CI has the rules of writing and autosave in the browser")

@@ -8,7 +8,7 @@ from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.kernel.text.editor_tree import parse_tree
+from app.kernel.text.rich.editor_tree import parse_tree
 from app.meetings.minutes.models import Paragraph
 from tests.browser.acts import SAVED
 from tests.browser.meetings.test_minutes_editor import WRITE, get_secretary_user, open_meeting

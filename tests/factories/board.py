@@ -15,19 +15,19 @@ from app.documents.confirmations.models import NoteConfirmation
 from app.documents.confirmations.queries import is_confirmed
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.preparation.services import agenda
+from app.funding.preparation.services.board import agenda
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
-from app.kernel.text.notes import digest_value
+from app.kernel.text.margin_notes import digest_value
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.domain.decision_result import Decision
+from app.meetings.minutes.domain.decision.decision_result import Decision
 from app.meetings.minutes.queries import list_open_treatments
 from app.meetings.minutes.services import set_ruling
-from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.session import close_meeting, open_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting, open_meeting
+from app.meetings.minutes.services.signatures.officers import set_duties
 from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons

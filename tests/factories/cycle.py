@@ -14,15 +14,18 @@ from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import MinutesVersion
-from app.meetings.minutes.routes import notes
-from app.meetings.minutes.services import confirm_text, freezing, writing
-from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.session import close_meeting, open_meeting
+from app.meetings.minutes.routes.locking import margin_notes
+from app.meetings.minutes.services import confirm_text
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting, open_meeting
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.signatures.officers import set_duties
 from app.meetings.signing import services as signing
 from tests.factories.people import PASSWORD, World, create_member_boards
 from tests.support.second_factor import build_signing_credentials
@@ -63,7 +66,7 @@ def create_summoned_meeting(session: Session, world: World, held_on: date = HELD
     agenda.add_item(
         session, actor=actor, meeting=meeting, heading="Förstudie om psykisk hälsa", kind=ItemKind.INFORMATION
     )
-    summoning.send_summons(session, actor=actor, meeting=meeting, after_version=0, late_accepted=True)
+    send_summons.send_summons(session, actor=actor, meeting=meeting, after_version=0, late_accepted=True)
     return meeting
 
 
@@ -108,8 +111,14 @@ def close(session: Session, world: World, meeting: Meeting) -> Meeting:
 def take_roll(session: Session, world: World, meeting: Meeting) -> None:
     """Store what a roll call stores, so that the lock does not ask about the attendance."""
     facts = load_minutes_facts(session, meeting)
-    value = notes._summarize_board(facts)
-    confirm(session, actor=office(world), subject=notes.build_subject(facts), key=notes._ROLL_TAKEN, value=value)
+    value = margin_notes._summarize_board(facts)
+    confirm(
+        session,
+        actor=office(world),
+        subject=margin_notes.build_subject(facts),
+        key=margin_notes._ROLL_TAKEN,
+        value=value,
+    )
 
 
 def read_every_decision(session: Session, world: World, meeting: Meeting) -> None:
@@ -119,7 +128,7 @@ def read_every_decision(session: Session, world: World, meeting: Meeting) -> Non
         needs_decision = paragraph.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not paragraph.clauses
         decision = compute_decision(minutes, paragraph)
         paragraph_args = {"actor": office(world), "meeting": meeting, "paragraph_id": paragraph.id}
-        writing.save_paragraph(
+        paragraph_edits.save_paragraph(
             session,
             **paragraph_args,
             version=paragraph.version,
@@ -142,7 +151,7 @@ def load_minutes_facts(session: Session, meeting: Meeting) -> MinutesFacts:
 def create_frozen_minutes(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and freeze its minutes; return the meeting and the version."""
     meeting = create_closed_meeting(session, world, held_on)
-    return meeting, freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
+    return meeting, minutes_lock.freeze_minutes(session, actor=office(world), meeting=meeting)
 
 
 def signers(world: World) -> list[User]:
@@ -172,7 +181,7 @@ def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesV
 @snapshot
 def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> MinutesVersion:
     """Take the minutes of a closed meeting to their attestation."""
-    version = freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(session, actor=office(world), meeting=meeting)
     for user in signers(world):
         sign(session, meeting, version, user)
     session.flush()

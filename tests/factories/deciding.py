@@ -3,9 +3,10 @@
 from app.association.register.domain import PROVISION_EXAMPLE, Confidentiality
 from app.association.register.services import marks as register_marks
 from app.kernel.core.clock import today
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import outcomes, rulings, writing
+from app.meetings.minutes.services.decision import outcomes, rulings
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.support.page_lint import text_of
 
@@ -24,7 +25,7 @@ def open_at(session, world, clock, meeting, heading):
     """Summon and open the meeting; return the arguments of a service for the § with this heading."""
     session.expire_all()
     at = {"actor": cycle.office(world), "meeting": meeting}
-    summoning.send_summons(session, **at, after_version=0, late_accepted=True)
+    send_summons.send_summons(session, **at, after_version=0, late_accepted=True)
     clock.stop(f"{meeting.held_on}T15:00")
     cycle.open_with_duties(session, world, meeting)
     (paragraph,) = (each for each in cycle.load_minutes_facts(session, meeting).paragraphs if each.heading == heading)
@@ -33,7 +34,9 @@ def open_at(session, world, clock, meeting, heading):
 
 def write_clauses(session, at, *clauses):
     row = session.get_one(Paragraph, at["paragraph_id"])
-    writing.save_paragraph(session, **at, version=row.version_id, heading=row.heading, clauses=clauses, confirmed=True)
+    paragraph_edits.save_paragraph(
+        session, **at, version=row.version_id, heading=row.heading, clauses=clauses, confirmed=True
+    )
     rulings.confirm_text(session, **at)
 
 

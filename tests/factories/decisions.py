@@ -11,7 +11,7 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
-from app.decisions.matters.services import find_matter, stating
+from app.decisions.matters.services import find_matter, late_rulings
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.meetings.agenda.models import Meeting
@@ -68,9 +68,9 @@ def state_and_confirm(session: Session, world: World, case_id: int, ruling: Matt
     """Let the director state the ruling of the § that waits for one, and the chair confirm it."""
     record_id = find_matter(session, case_id).find_awaiting().record_id
     paragraph_args = {"case_id": case_id, "record_id": record_id}
-    stated = stating.state_ruling(session, actor=office(world), ruling=ruling, **paragraph_args)
+    stated = late_rulings.state_ruling(session, actor=office(world), ruling=ruling, **paragraph_args)
     chair = world.actor(world.chair, Role.CHAIR)
-    stating.confirm_ruling(session, actor=chair, ruling_id=stated.id, **paragraph_args)
+    late_rulings.confirm_ruling(session, actor=chair, ruling_id=stated.id, **paragraph_args)
 
 
 def propose_correction(session: Session, world: World, meeting: Meeting, number: int, ruling: MatterRuling) -> str:

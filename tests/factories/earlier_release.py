@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing
-from app.meetings.minutes.services.decisions import write_clauses
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.decision.decision_clauses import write_clauses
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import World
 
@@ -24,5 +24,5 @@ def attest_as_text(session: Session, world: World, meeting: Meeting, case_id: in
     paragraph.draft = paragraph.ruling = paragraph.agenda_item.ruling = None
     if clauses:
         write_clauses(paragraph, clauses)
-    with mock.patch.object(freezing, "list_freezing_problems", return_value=[]):  # their lock only warned
+    with mock.patch.object(minutes_lock, "list_freezing_problems", return_value=[]):  # their lock only warned
         cycle.freeze_and_sign(session, world, meeting)

@@ -16,7 +16,7 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.models import Paragraph

@@ -14,14 +14,15 @@ from sqlalchemy.orm import Session
 from app.association.organisation.models import Setting
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import decision
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision import decision
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
     CandidateFacts,
@@ -32,7 +33,6 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.terms import (
     BallotKind,
     ChangeKind,
@@ -45,11 +45,16 @@ from app.meetings.minutes.domain.terms import (
     Ruling,
     StatementKind,
 )
-from app.meetings.minutes.services import attendance, changes, deliberating, freezing, outcomes, rulings, writing
-from app.meetings.minutes.services.adjournments import adjourn
-from app.meetings.minutes.services.attendance import ModeMark, RosterMark
-from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.session import close_meeting, open_meeting
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION, TODAY
+from app.meetings.minutes.services.attendance import presence_changes, roll_call
+from app.meetings.minutes.services.attendance.roll_call import ModeMark, RosterMark
+from app.meetings.minutes.services.decision import outcomes, rulings
+from app.meetings.minutes.services.lifecycle.breaks import adjourn
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting, open_meeting
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.signatures.officers import set_duties
+from app.meetings.minutes.services.voting import deliberation
 from tests.factories.cycle import office
 from tests.factories.people import World
 from tests.support.snapshots import snapshot
@@ -106,7 +111,7 @@ class MeetingScript:
 def play_meeting(session: Session, world: World) -> MeetingScript:
     """Plan, summon, hold and close the meeting."""
     play = plan_meeting(session, world)
-    play.do(summoning.send_summons, after_version=0, late_accepted=True)
+    play.do(send_summons.send_summons, after_version=0, late_accepted=True)
     play.do(open_meeting)
     play.rows = {attendee.name.partition(" ")[0]: attendee.id for attendee in play.facts.attendees}
     record_attendance(play)
@@ -152,7 +157,7 @@ def record_attendance(play: MeetingScript) -> None:
     """Seats, a vacant one, distance, duties, and who comes and goes."""
     rows = play.rows
     play.do(
-        attendance.set_attendance,
+        roll_call.set_attendance,
         marks=[
             RosterMark(rows["Kent"], present=True),
             RosterMark(rows["Rut"], present=True),
@@ -163,7 +168,7 @@ def record_attendance(play: MeetingScript) -> None:
         ],
     )
     play.do(
-        attendance.set_distance,
+        roll_call.set_distance,
         basis="styrelsens beslut den 18 november 2016, § 62",
         marks=[
             ModeMark(rows["Mats"], Mode.VIDEO),
@@ -186,14 +191,14 @@ def record_extension_item(play: MeetingScript) -> None:
     paragraph_id, rows = play.at(ITEMS[0][0]), play.rows
     span = {"from_paragraph_id": paragraph_id, "to_paragraph_id": paragraph_id}
     play.do(
-        changes.recuse,
+        presence_changes.recuse,
         attendance_id=rows["Kent"],
         ground_kind=RecusalGround.REPRESENTS,
         substitute_id=rows["Hans"],
         **span,
     )
     play.do(
-        changes.recuse,
+        presence_changes.recuse,
         attendance_id=rows["Mia"],
         ruling=Ruling.RECUSED,
         ground_kind=RecusalGround.PARTY,
@@ -202,7 +207,7 @@ def record_extension_item(play: MeetingScript) -> None:
         **span,
     )
     play.do(
-        changes.recuse,
+        presence_changes.recuse,
         attendance_id=rows["Mats"],
         ruling=Ruling.NOT_RECUSED,
         ground_kind=RecusalGround.OTHER,
@@ -217,7 +222,7 @@ def decide(play: MeetingScript, paragraph_id: int, clauses: tuple[str, ...]) -> 
     facts = play.facts
     paragraph = facts.by_id(paragraph_id)
     play.do(
-        writing.save_paragraph,
+        paragraph_edits.save_paragraph,
         paragraph_id=paragraph_id,
         version=paragraph.version,
         heading=paragraph.heading,
@@ -235,7 +240,7 @@ def record_budget_item(play: MeetingScript) -> None:
     """A substitute in the vacant seat for this § only; equal votes, decided by the chair."""
     paragraph_id, rows = play.at(ITEMS[1][0]), play.rows
     play.do(
-        changes.add_change,
+        presence_changes.add_change,
         attendance_id=rows["Rut"],
         kind=ChangeKind.SERVING,
         from_paragraph_id=paragraph_id,
@@ -248,7 +253,7 @@ def record_budget_item(play: MeetingScript) -> None:
         MotionFacts(0, MotionKind.AMENDMENT, (rows["Ann"],), "beloppet är 100 000 kr", True),
     ]
     for motion in motions:
-        play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=motion)
+        play.do(deliberation.save_motion, paragraph_id=paragraph_id, motion=motion)
     record_proposition(play, paragraph_id, PROPOSAL, REJECTION)
     votes = {"Bo": YES, "Kent": YES, "Mia": YES, "Ann": NO, "Mats": NO, "Rut": NO}
     record_ballot(play, paragraph_id, votes, yes=PROPOSAL, no=REJECTION, casting=YES)
@@ -261,7 +266,7 @@ def record_budget_item(play: MeetingScript) -> None:
         if motion.kind is MotionKind.REJECTION
     )
     play.do(
-        deliberating.save_dissent,
+        deliberation.save_dissent,
         paragraph_id=paragraph_id,
         dissent=DissentFacts(0, rows["Mats"], motion_id=rejection_motion_id),
     )
@@ -271,7 +276,7 @@ def record_budget_item(play: MeetingScript) -> None:
 
 def record_proposition(play: MeetingScript, paragraph_id: int, winner: Option, loser: Option) -> None:
     proposition = PropositionFacts(0, winner=winner, loser=loser)
-    play.do(deliberating.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
+    play.do(deliberation.save_proposition, paragraph_id=paragraph_id, proposition=proposition)
 
 
 def record_ballot(
@@ -294,7 +299,7 @@ def record_ballot(
         votes=tuple((play.rows[name], choice) for name, choice in votes.items()),
         casting=casting,
     )
-    play.do(deliberating.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
+    play.do(deliberation.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
 
 
 def record_application_item(play: MeetingScript) -> None:
@@ -303,11 +308,11 @@ def record_application_item(play: MeetingScript) -> None:
     referral_motion = MotionFacts(
         0, MotionKind.REFERRAL_BACK, (rows["Ann"],), ending=Ending(Outcome.REFERRED_BACK, "budgeten ska förtydligas")
     )
-    saved = play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=referral_motion)
+    saved = play.do(deliberation.save_motion, paragraph_id=paragraph_id, motion=referral_motion)
     referral = Option(OptionKind.MOTION, saved.id)
     rejection = MotionFacts(0, MotionKind.REJECTION, (rows["Kent"],))
-    play.do(deliberating.save_motion, paragraph_id=paragraph_id, motion=rejection)
-    play.do(deliberating.set_not_taking_part, paragraph_id=paragraph_id, attendance_ids=[rows["Mia"]])
+    play.do(deliberation.save_motion, paragraph_id=paragraph_id, motion=rejection)
+    play.do(deliberation.set_not_taking_part, paragraph_id=paragraph_id, attendance_ids=[rows["Mia"]])
     record_proposition(play, paragraph_id, TODAY, referral)
     first_votes = {"Bo": YES, "Kent": YES, "Mats": YES, "Ann": NO}
     record_ballot(play, paragraph_id, first_votes, yes=TODAY, no=referral)
@@ -323,7 +328,7 @@ def record_application_item(play: MeetingScript) -> None:
         "Jag hade velat se en fördjupad beredning innan styrelsen tog ställning.",
         rows["Ann"],
     )
-    play.do(deliberating.save_statement, paragraph_id=paragraph_id, statement=statement)
+    play.do(deliberation.save_statement, paragraph_id=paragraph_id, statement=statement)
 
 
 def record_election_item(play: MeetingScript) -> None:
@@ -337,7 +342,7 @@ def record_election_item(play: MeetingScript) -> None:
         candidates=(CandidateFacts("Kent Arvidsson", 2), CandidateFacts("Mia Brolin", 2)),
         lot_fell_on="Mia Brolin",
     )
-    play.do(deliberating.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
+    play.do(deliberation.save_ballot, paragraph_id=paragraph_id, ballot=ballot)
     decide(play, paragraph_id, ("välja Mia Brolin till representant i länsnätverket för 2017",))
 
 
@@ -345,10 +350,10 @@ def record_opinion_item(play: MeetingScript) -> None:
     """Another chair and another secretary for one §, behind closed doors, attested at once."""
     paragraph_id, rows = play.at(ITEMS[4][0]), play.rows
     span = {"from_paragraph_id": paragraph_id, "to_paragraph_id": paragraph_id}
-    play.do(changes.add_change, attendance_id=rows["Ann"], kind=ChangeKind.CHAIRING, **span)
+    play.do(presence_changes.add_change, attendance_id=rows["Ann"], kind=ChangeKind.CHAIRING, **span)
     play.do(outcomes.set_closed_doors, paragraph_id=paragraph_id, closed=True)
     decide(play, paragraph_id, ITEMS[4][2])
-    play.do(freezing.declare_immediate, paragraph_id=paragraph_id)
+    play.do(minutes_lock.declare_immediate, paragraph_id=paragraph_id)
 
 
 def record_premises_item(play: MeetingScript) -> None:
@@ -363,9 +368,9 @@ def record_dissent_reasons(play: MeetingScript) -> None:
     paragraph = next(candidate for candidate in play.facts.paragraphs if candidate.id == paragraph_id)
     dissent = paragraph.deliberation.dissents[0]
     play.do(
-        deliberating.save_dissent,
+        deliberation.save_dissent,
         paragraph_id=paragraph_id,
-        version=editing.content_version(dissent),
+        version=edit_conflicts.content_version(dissent),
         dissent=DissentFacts(
             dissent.id, dissent.attendee_id, dissent.motion_id, "Utbildningen bör bekostas av medlemmarna var för sig."
         ),

@@ -10,7 +10,7 @@ from app.meetings.minutes import services
 from app.meetings.minutes.domain.facts import ParagraphFacts
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import MinutesVersion
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import World
 from tests.support.snapshots import snapshot
@@ -28,7 +28,7 @@ def get_case_paragraph(session: Session, meeting: Meeting) -> ParagraphFacts:
 def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
     """Hold the meeting and declare its § attested at once."""
     meeting = cycle.create_closed_meeting(session, world)
-    freezing.declare_immediate(
+    minutes_lock.declare_immediate(
         session, actor=cycle.office(world), meeting=meeting, paragraph_id=get_case_paragraph(session, meeting).id
     )
     return meeting, get_case_paragraph(session, meeting)
@@ -38,7 +38,9 @@ def create_immediate_paragraph(session: Session, world: World) -> tuple[Meeting,
 def create_frozen_paragraph(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Hold the meeting and freeze its immediately attested § separately."""
     meeting, paragraph = create_immediate_paragraph(session, world)
-    version = freezing.freeze_immediate(session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
+    version = minutes_lock.freeze_immediate(
+        session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
+    )
     return meeting, version
 
 

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core.actor import Actor
 from app.reporting.surveys import services
 from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue
-from app.reporting.surveys.services import answering
+from app.reporting.surveys.services import answers as answer_services
 
 _FIRST = catalogue.NATIONAL["1.ongoing"]
 _OWN = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
@@ -38,5 +38,5 @@ def closed_survey(
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     for name, answers in initiatives.items():
         counts = {"women": _build_counts(*answers[:2]), "men": _build_counts(*answers[2:])}
-        answering.add_bundle(session, actor=actor, link=links[name], counts=counts)
+        answer_services.add_bundle(session, actor=actor, link=links[name], counts=counts)
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)

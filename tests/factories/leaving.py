@@ -3,16 +3,18 @@
 from datetime import timedelta
 
 from app.association.organisation.queries import seats as seat_queries
-from app.association.organisation.services import duties, leaving
+from app.association.organisation.services import departures, duties
 from app.kernel.core import clock
 
 
 def record_leaving(session, actor, person_id, *, keeps_seats=False, **outcomes):
     """Make yesterday somebody's last day, with an outcome for each duty that is named."""
     seat_ids = set() if keeps_seats else {seat.id for seat in seat_queries.list_person_seats(session, person_id)}
-    choices = leaving.Choices(seat_ids, answers={key: leaving.Answer(outcome) for key, outcome in outcomes.items()})
+    choices = departures.Choices(
+        seat_ids, answers={key: departures.Answer(outcome) for key, outcome in outcomes.items()}
+    )
     last_day = clock.today() - timedelta(days=1)
-    return leaving.record_departure(session, actor=actor, person_id=person_id, last_day=last_day, choices=choices)
+    return departures.record_departure(session, actor=actor, person_id=person_id, last_day=last_day, choices=choices)
 
 
 def list_handover_links(session, user, key):

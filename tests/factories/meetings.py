@@ -10,8 +10,8 @@ from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import InviteePart
 from app.meetings.agenda.models import Meeting, Summons
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.summons import send_summons as summons_services
 from tests.factories import seed_summons
 from tests.factories.people import World, create_person
 from tests.support.snapshots import snapshot
@@ -55,10 +55,10 @@ def create_seed_meeting(session: Session, world: World) -> Meeting:
 @snapshot
 def send_summons(session: Session, world: World, meeting: Meeting, **values: Any) -> Summons:
     """Send the summons, also when it is late."""
-    newest = sending.find_last_summons(session, meeting.id)
+    newest = deliveries.find_last_summons(session, meeting.id)
     defaults: dict[str, Any] = {
         "actor": director(world),
         "after_version": newest.version if newest else 0,
         "late_accepted": True,
     }
-    return summoning.send_summons(session, meeting=meeting, **{**defaults, **values})
+    return summons_services.send_summons(session, meeting=meeting, **{**defaults, **values})

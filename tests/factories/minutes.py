@@ -12,10 +12,10 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import ChangeKind
-from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services import attendance, changes
-from app.meetings.minutes.services.attendance import RosterMark
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.queries import draft_rows
+from app.meetings.minutes.services.attendance import presence_changes, roll_call
+from app.meetings.minutes.services.attendance.roll_call import RosterMark
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
 from tests.factories import seed_minutes, seed_minutes_play
 from tests.support.snapshots import snapshot
 
@@ -46,7 +46,7 @@ class SeedMeeting:
 
     def attendee(self, key: str) -> int:
         """Return the id on the roster of one of the seed's people."""
-        person_id, attendances = (self.cast.people[key].id, writing.list_attendances(self.session, self.meeting.id))
+        person_id, attendances = (self.cast.people[key].id, draft_rows.list_attendances(self.session, self.meeting.id))
         return next(attendance.id for attendance in attendances if attendance.person_id == person_id)
 
     def paragraph(self, number: int) -> int:
@@ -87,14 +87,14 @@ def seed_minutes_closed(session: Session) -> SeedMeeting:
 def mark_present(seed: SeedMeeting, key: str, **values: Any) -> None:
     """Mark one person of the roster."""
     marks = [RosterMark(seed.attendee(key), **values)]
-    attendance.set_attendance(seed.session, actor=seed.actor, meeting=seed.meeting, marks=marks)
+    roll_call.set_attendance(seed.session, actor=seed.actor, meeting=seed.meeting, marks=marks)
 
 
 def add_change(seed: SeedMeeting, key: str, kind: ChangeKind, first_number: int, **values: Any) -> None:
     """Add an attendance change that starts at a paragraph number."""
     if "last" in values:
         values["to_paragraph_id"] = seed.paragraph(values.pop("last"))
-    changes.add_change(
+    presence_changes.add_change(
         seed.session,
         actor=seed.actor,
         meeting=seed.meeting,

@@ -11,7 +11,7 @@ from app.devtools.demo.reporting import invented
 from app.funding.agreements.domain import AgreementState, SignedAgreement, SignedBy, build_default_reports
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.domain.call_form import Rhythm
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.services import on_agreement_signed

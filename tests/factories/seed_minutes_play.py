@@ -6,11 +6,15 @@ from app.kernel.database import counters
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts
 from app.meetings.agenda.models import AgendaItem, Meeting
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, counter_name, series_of
-from app.meetings.minutes.queries import writing as writing_queries
-from app.meetings.minutes.services import attendance, changes, duties, session, writing
+from app.meetings.minutes.queries import draft_rows
+from app.meetings.minutes.services.attendance import presence_changes, roll_call
+from app.meetings.minutes.services.lifecycle import open_and_close
+from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.signatures import officers
 from tests.factories import seed_minutes as seed
 from tests.factories.seed_minutes import SeedParagraph
 
@@ -31,7 +35,7 @@ def plan_meeting(cast: Cast) -> Meeting:
     for paragraph in seed.PARAGRAPHS:
         if not paragraph.fixed and not paragraph.late:
             _add_item(cast, meeting, paragraph)
-    items = {item.heading: item for item in writing_queries.list_agenda_items(cast.session, meeting.id)}
+    items = {item.heading: item for item in draft_rows.list_agenda_items(cast.session, meeting.id)}
     for paragraph in seed.PARAGRAPHS:
         if paragraph.fixed:
             _add_annex(cast, meeting, paragraph, items[paragraph.heading])
@@ -61,7 +65,7 @@ def _add_item(cast: Cast, meeting: Meeting, paragraph: SeedParagraph) -> None:
 def _add_annex(cast: Cast, meeting: Meeting, paragraph: SeedParagraph, item: AgendaItem) -> None:
     if paragraph.annex is None:
         return
-    annexes.add_annex(
+    annex_files.add_annex(
         **cast.on(meeting),
         item_id=item.id,
         filename=paragraph.annex.filename,
@@ -80,10 +84,10 @@ def mark_summoned(cast: Cast, meeting: Meeting) -> None:
 
 def hold_meeting(cast: Cast, meeting: Meeting) -> None:
     """Open the meeting, mark attendance, write every § and close."""
-    session.open_meeting(**cast.on(meeting))
+    open_and_close.open_meeting(**cast.on(meeting))
     mark_attendance(cast, meeting)
     write_paragraphs(cast, meeting)
-    session.close_meeting(**cast.on(meeting), closed_at=seed.ENDS_AT)
+    open_and_close.close_meeting(**cast.on(meeting), closed_at=seed.ENDS_AT)
 
 
 def mark_attendance(cast: Cast, meeting: Meeting) -> None:
@@ -92,7 +96,7 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
     rows = queries.list_paragraphs(cast.session, meeting.id)
     paragraph_ids = {number: row.id for number, row in enumerate(rows, seed.CONTINUE_FROM + 1)}
     for guest in (attendee for attendee in seed.ATTENDANCE if attendee.key not in attendance_ids):
-        attendance.add_person(
+        roll_call.add_person(
             **meeting_args,
             capacity=Capacity.PRESENTER if guest.only_at else Capacity.OFFICIAL,
             person_id=cast.people[guest.key].id,
@@ -100,24 +104,24 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
         )
     ids = cast.attendance(meeting)
     marks = [
-        attendance.RosterMark(
+        roll_call.RosterMark(
             ids[person.key],
             present=person.present and person.only_at is None,
             replaces_id=ids[person.serves_for] if person.serves_for else None,
         )
         for person in seed.ATTENDANCE
     ]
-    attendance.set_attendance(**meeting_args, marks=marks)
+    roll_call.set_attendance(**meeting_args, marks=marks)
     for person in seed.ATTENDANCE:
         if person.arrives_before:
-            changes.add_change(
+            presence_changes.add_change(
                 **meeting_args,
                 attendance_id=ids[person.key],
                 kind=ChangeKind.ARRIVED,
                 from_paragraph_id=paragraph_ids[person.arrives_before],
                 at=person.clock,
             )
-    duties.set_duties(
+    officers.set_duties(
         **meeting_args,
         chair_id=ids["ingrid"],
         secretary_id=ids["helena"],
@@ -132,7 +136,7 @@ def write_paragraphs(cast: Cast, meeting: Meeting) -> None:
     """Write the seeded text of every §."""
     rows = queries.list_paragraphs(cast.session, meeting.id)
     for row, paragraph in zip(rows, seed.PARAGRAPHS, strict=True):
-        writing.save_paragraph(
+        paragraph_edits.save_paragraph(
             **cast.on(meeting),
             paragraph_id=row.id,
             version=row.version_id,

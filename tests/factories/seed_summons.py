@@ -18,8 +18,9 @@ from app.kernel.core.actor import Actor
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from tests.factories.seed_minutes import SeedAnnex
 
 HELD_ON = date(2017, 2, 24)
@@ -85,7 +86,7 @@ def plan_meeting(
         agenda.edit_item(**meeting_args, **_get_item_fields(item), item_id=row.id, version=row.version)
     for item in ITEMS:
         for paper in item.papers:
-            annexes.add_annex(
+            annex_files.add_annex(
                 **meeting_args,
                 item_id=rows[item.heading].id,
                 filename=paper.filename,

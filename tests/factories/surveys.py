@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.kernel.core.actor import Actor
 from app.reporting.surveys import domain, queries, services
 from app.reporting.surveys.domain import SurveyEvent, catalogue
-from app.reporting.surveys.domain.counting import Answered
+from app.reporting.surveys.domain.counts import Answered
 from app.reporting.surveys.models import SurveyInvitation
 
 QUESTIONS = domain.filter_group_questions("ongoing", catalogue.QUESTIONS)

@@ -14,7 +14,7 @@ from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind, outline
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import adopting, signing, writing
+from app.reporting.annual_report.services import adoption, drafts, signatures
 from tests.factories import decisions, meetings
 from tests.factories.cycle import office
 from tests.factories.people import World
@@ -55,14 +55,14 @@ def write_section(session: Session, world: World, document: YearDocument, key: s
     """Write the section with a key."""
     candidate = next(section for section in document.sections if section.key == key)
     section_args = {"document_id": document.id, "section_id": candidate.id, "version": candidate.version_id}
-    writing.save_section(session, actor=office(world), **section_args, heading=candidate.heading, text=text)
+    drafts.save_section(session, actor=office(world), **section_args, heading=candidate.heading, text=text)
 
 
 def create_written_document(
     session: Session, world: World, kind: PaperKind = PaperKind.ANNUAL, year: int = 2016
 ) -> YearDocument:
     """Begin a document and write the sections that it must have."""
-    document = writing.create_document(session, actor=office(world), kind=kind, year=year)
+    document = drafts.create_document(session, actor=office(world), kind=kind, year=year)
     for section in outline.OUTLINES[kind]:
         if section.required:
             write_section(session, world, document, section.key, f"Om {section.heading.lower()} {{{{ar}}}}.")
@@ -75,14 +75,14 @@ def create_frozen_report(session: Session, world: World) -> YearDocument:
     import_books(session, world)
     document = create_written_document(session, world)
     write_section(session, world, document, "events", "Resultatet blev {{resultat}}.")
-    adopting.freeze_document(session, actor=office(world), document_id=document.id)
+    adoption.freeze_document(session, actor=office(world), document_id=document.id)
     return document
 
 
 def place_on_agenda(session: Session, world: World, document: YearDocument) -> None:
     """Put a proposal on the agenda of a meeting of today."""
     meeting = meetings.create_meeting(session, world, held_on=clock.today())
-    adopting.place_on_agenda(session, actor=office(world), document_id=document.id, meeting_id=meeting.id)
+    adoption.place_on_agenda(session, actor=office(world), document_id=document.id, meeting_id=meeting.id)
 
 
 def decide(session: Session, document: YearDocument, verdict: Verdict = Verdict.ADOPT, **paragraph: Any) -> None:
@@ -104,7 +104,7 @@ def sign_on_paper(session: Session, world: World, document: YearDocument, part: 
     """Register paper signatures for a slice of the awaited signers."""
     person_ids = [signer.person_id for signer in queries.list_awaited_signers(session, document)[part]]
     document_args = {"actor": office(world), "document_id": document.id}
-    signing.sign_on_paper(session, **document_args, person_ids=person_ids, day=clock.today(), file=SCAN)
+    signatures.sign_on_paper(session, **document_args, person_ids=person_ids, day=clock.today(), file=SCAN)
 
 
 @snapshot

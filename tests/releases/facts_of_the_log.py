@@ -17,10 +17,10 @@ from app.funding.applying.queries import list_drafts_begun_by
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import RequestWriter
 from app.funding.payments.queries import get_account_version
-from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import Origin
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import find_matter_by_origin
-from app.meetings.agenda.queries.meetings import list_moved_meetings
+from app.meetings.agenda.queries.meeting.meetings import list_moved_meetings
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.indicators.models import IndicatorYear
 

@@ -34,8 +34,8 @@ from app.kernel.database import db, storage
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import Severity
-from app.meetings.minutes.services import freezing
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.conftest import build_settings, prepare_app
 from tests.support import people, releases
 from tests.support.html_client import HtmlClient, Page, form_values
@@ -144,7 +144,7 @@ class Installation:
     def list_obstacles(self) -> set[tuple[int | None, str]]:
         """Return (place, code) for what keeps the minutes from being locked."""
         with self.app.app_context(), db.new_session(read_only=True) as session:
-            problems = freezing.list_freezing_problems(session, minutes.load_minutes(session, 12))
+            problems = minutes_lock.list_freezing_problems(session, minutes.load_minutes(session, 12))
         return {(problem.position, problem.code) for problem in problems if problem.weight is Severity.ERROR}
 
 

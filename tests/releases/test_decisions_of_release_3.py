@@ -28,7 +28,7 @@ from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.architecture.shape import ROOT
 from tests.conftest import build_settings, prepare_app
 from tests.factories import board, cycle

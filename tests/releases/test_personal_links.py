@@ -14,7 +14,7 @@ import pytest
 from sqlalchemy import select
 
 from app import create_app
-from app.association.personal_links.services.checking import check_next_file
+from app.association.personal_links.services.revocation import check_next_file
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.ops import schema

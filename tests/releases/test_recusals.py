@@ -20,7 +20,7 @@ from app import create_app
 from app.association.accounts.models import User
 from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.conftest import build_settings, prepare_app
 from tests.support import people, releases
 from tests.support.installations import run
@@ -65,8 +65,8 @@ def test_locked_text_keeps_its_points_and_open_text_gets_the_present_ones(upgrad
 
     with upgraded.app_context(), db.transaction() as session:
         meeting = agenda_queries.get_meeting_on(session, date(2016, 11, 18))
-        freezing.unlock_minutes(session, actor=None, meeting=meeting, reason="Fel punkt")
-        freezing.freeze_minutes(session, actor=None, meeting=meeting)
+        minutes_lock.unlock_minutes(session, actor=None, meeting=meeting, reason="Fel punkt")
+        minutes_lock.freeze_minutes(session, actor=None, meeting=meeting)
         grounds = session.scalars(text("SELECT ground_kind FROM attendance_change WHERE kind = 'recused' ORDER BY id"))
         assert list(grounds) == STORED * 2
 

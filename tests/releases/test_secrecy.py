@@ -36,7 +36,7 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import blank_email
-from app.records.exposure.services import checking
+from app.records.exposure.services import disclosure_check
 from tests.conftest import build_settings, prepare_app
 from tests.releases.test_decisions import SIGNED, Installation
 from tests.support import releases
@@ -208,7 +208,7 @@ def test_what_is_handled_stays_handled(site):
     for form in (*forms, forms[0]):
         assert site.office.post(form.get("action"), data=form_values(form)).status_code == 303
     with site.app.app_context():
-        checking.run_check()
+        disclosure_check.run_check()
 
     assert (site.list_lines(), site.list_tasks()) == ([], [])
     assert site.query("SELECT DISTINCT handled_by FROM exposure") == [("Maj Lindell",)]
@@ -225,7 +225,7 @@ def test_publishing_the_minutes_again_as_masked_gives_no_new_task(site):
                 publishing.decide_finding(session, **at, key=finding.key, verdict=Verdict.MASK, provision="39 kap. OSL")
             sha256 = publishing.load_masking_review(session, 3).sha256
             publishing.publish_minutes(session, **at, sha256=sha256, unpublish_on=None)
-        checking.run_check()
+        disclosure_check.run_check()
 
     minutes = site.app.test_client().get("/protokoll/2017/2017-03-17")
 

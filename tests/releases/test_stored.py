@@ -25,7 +25,7 @@ from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register.models import Record
 from app.decisions.matters.queries import list_signed
 from app.finance.books import queries as books
-from app.finance.budget.domain.amending import compute_digest
+from app.finance.budget.domain.amendments import compute_digest
 from app.finance.budget.models import Budget
 from app.finance.budget.queries import load_plan
 from app.funding.casework import exchange as of_applications

@@ -13,12 +13,12 @@ from werkzeug.datastructures import MultiDict
 from wtforms import Form
 
 from app.documents.word import parse_prose
-from app.funding.applications.domain.merging import compute_fingerprints
+from app.funding.applications.domain.concurrent_edits import compute_fingerprints
 from app.funding.applications.models import Opinion, Preparation
 from app.kernel.http.forms import ProseField
 from app.kernel.text.cleaning import clean_text
-from app.kernel.text.editor_tree import parse_tree
-from app.kernel.text.stored_text import pack_texts, read_value
+from app.kernel.text.rich.editor_tree import parse_tree
+from app.kernel.text.rich.stored_text import pack_texts, read_value
 from tests.support import releases
 from tests.support.editor import written
 from tests.support.release_3_reader import read_as_release_3

@@ -12,7 +12,7 @@ from sqlalchemy.util import LRUCache
 
 from app.config import ROOT
 from app.kernel.http import warm_up
-from app.kernel.http.retrying import RetryingFlask
+from app.kernel.http.retries import RetryingFlask
 from tests.support.undefined import UnprintableUndefined
 
 

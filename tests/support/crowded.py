@@ -30,11 +30,11 @@ from app.funding.applications.models import Application
 from app.funding.casework.services import intake
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import spread_over_lines
-from app.funding.payments.services import adjusting
-from app.funding.preparation.services import rounds as round_services
+from app.funding.payments.services import adjustments
+from app.funding.preparation.services.opinions import rounds as round_services
 from app.funding.rulings.services import letters
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -44,7 +44,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import seed_minutes, seed_minutes_play, seed_summons
 
 _SEED = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
@@ -175,9 +175,9 @@ def _enter_past_payments(session: Session, clerk: Actor, initiative: Initiative,
     for number, (planned, ore) in enumerate(plan):
         day = max(planned, initiative.grant.signed_on)
         if day.year < today.year and (amounts := spread_over_lines(payments.get_account(session, initiative), ore)):
-            entry = adjusting.Adjustment(clerk, initiative, number, f"Verifikation A{initiative.id}{number}")
+            entry = adjustments.Adjustment(clerk, initiative, number, f"Verifikation A{initiative.id}{number}")
             with frozen_on(max(day, today - timedelta(days=30))):  # or they would be the overview's news
-                adjusting.record_earlier_payment(session, entry, amounts=amounts, day=day)
+                adjustments.record_earlier_payment(session, entry, amounts=amounts, day=day)
 
 
 def _play_budgets(cast: Cast, today: date) -> None:
@@ -247,8 +247,8 @@ def _attest_immediately(player: Player) -> None:
     )
     with frozen_on(meeting.held_on, 14):
         paragraph_args: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
-        freezing.declare_immediate(**paragraph_args)
-        version = freezing.freeze_immediate(**paragraph_args)
+        minutes_lock.declare_immediate(**paragraph_args)
+        version = minutes_lock.freeze_immediate(**paragraph_args)
         for signer in version.signers:
             player.sign(version, signer.person_id)
     with frozen_on(meeting.held_on + timedelta(days=1)):

@@ -3,9 +3,9 @@
 import json
 from collections.abc import Sequence
 
-from app.kernel.text.editor_tree import build_tree
-from app.kernel.text.notation import Block
-from app.kernel.text.rich_text import format_words
+from app.kernel.text.rich.editor_tree import build_tree
+from app.kernel.text.rich.notation import Block
+from app.kernel.text.rich.rich_text import format_words
 
 
 def written(name: str, blocks: Sequence[Block]) -> dict[str, str]:

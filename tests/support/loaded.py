@@ -6,8 +6,8 @@ from sqlalchemy.orm import configure_mappers
 
 import app.command
 import app.factory  # noqa: F401
-from app.kernel.text import lemmas
+from app.kernel.text import search_keys
 
 configure_mappers()
-lemmas.load_dictionary()
+search_keys.load_dictionary()
 gc.freeze()

@@ -27,15 +27,15 @@ FILE_PARSERS = (
     "pyhanko.pdf_utils.reader:PdfFileReader.__init__",
     "pikepdf.open",
     "PIL.Image.open",
-    "app.association.personal_links.queries.unpacking.search",
+    "app.association.personal_links.queries.link_search.search",
     "app.finance.books.documents.parse_books_file",
     "app.kernel.text.emails.mime.read",
-    "app.kernel.text.table_reader.read_sheets",
+    "app.kernel.text.spreadsheets.table_reader.read_sheets",
 )
 PASTE_PARSERS = (
     "app.imports.existing_data.documents.read_source",
-    "app.kernel.text.table_reader.parse_pasted",
-    "app.meetings.agenda.domain.headings.read_agenda",
+    "app.kernel.text.spreadsheets.table_reader.parse_pasted",
+    "app.meetings.agenda.domain.items.headings.read_agenda",
 )
 _UPLOADS, _WRITERS = "test.uploads", "test.writers"
 

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
 from app.association.accounts.services import factors
-from app.association.accounts.services.matching import list_address_holders
+from app.association.accounts.services.person_lookup import list_address_holders
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 

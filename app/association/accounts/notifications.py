@@ -8,7 +8,7 @@ from app.association.accounts import queries
 from app.association.accounts.models import Invitation, OutsideIdentity, User
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 
 
 def _queue(session: Session, email: Email, about: User | Invitation, *, address: str = "") -> None:

@@ -29,7 +29,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import get_extension
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 
 

@@ -12,7 +12,7 @@ from app.association.accounts.models import Invitation, Person, User
 from app.association.outgoing.queries import MAY_ARRIVE, find_word_original
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.mail import outbox
 from app.kernel.mail.attachments import Form, Part, get_form, iter_parts
 from app.kernel.mail.message import format_addresses

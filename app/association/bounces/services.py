@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services import invite
 from app.association.bounces import queries
-from app.association.personal_links.services.renewing import renew_links
+from app.association.personal_links.services.renewal import renew_links
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook, QuestionHook

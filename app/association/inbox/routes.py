@@ -10,12 +10,12 @@ from sqlalchemy.orm import Session
 from app.association.accounts.routes import demonstration
 from app.association.inbox import documents, domain, queries, services
 from app.association.inbox.domain import HANDLE_POST
-from app.association.inbox.services.refetching import request_refetch
-from app.association.personal_links.services.checking import read_uploads_ahead
+from app.association.inbox.services.retries import request_refetch
+from app.association.personal_links.services.revocation import read_uploads_ahead
 from app.association.register import queries as register
 from app.association.register.domain import compute_registration_deadline
 from app.association.saved_mail.queries import screen_message
-from app.association.saved_mail.routes.filing import Filing, redirect_to_answer
+from app.association.saved_mail.routes.registration import Filing, redirect_to_answer
 from app.documents.files.domain import clean_filename, detect_incoming_type, format_size
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

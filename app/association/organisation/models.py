@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
 from app.association.organisation.domain import BodyKind, PartyType
-from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.domain.departures import Outcome
 from app.kernel.core.actor import Role
 from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse

@@ -5,11 +5,11 @@ from flask import Flask
 
 from app.association.organisation import queries, routes
 from app.association.organisation.domain import SENTENCES
+from app.association.organisation.domain.departures import SENTENCES as LEAVING_SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
-from app.association.organisation.domain.leaving import SENTENCES as LEAVING_SENTENCES
-from app.association.organisation.routes import board_size, court, features, leaving, numbers, papers, parts, terms
+from app.association.organisation.routes import board_size, court, departures, features, numbers, papers, parts, terms
 from app.association.organisation.services import association, rescue
-from app.association.organisation.services.leaving import carry_out_departures
+from app.association.organisation.services.departures import carry_out_departures
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
 from app.kernel.core.settings import settings
@@ -26,7 +26,7 @@ def init_app(app: Flask) -> None:
     ui.association_of_page.provide(routes.find_association_for_header)
     tasks.subscribe(routes.list_association_tasks)
     errors.register_messages(LEAVING_SENTENCES)
-    tasks.subscribe(leaving.list_handover_tasks)
+    tasks.subscribe(departures.list_handover_tasks)
     worker.periodic_tasks.subscribe(carry_out_departures)
     certificate_name.provide(association.get_association_name)
     app.before_request(routes.redirect_to_set_up)

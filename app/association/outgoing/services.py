@@ -23,9 +23,9 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database.audit_log import SYSTEM_NAME, HasIdentity
 from app.kernel.mail import review
 from app.kernel.mail.outbox import Clearance
-from app.kernel.mail.templating import OwnLines, find_secret_case
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
-from app.kernel.text.stored_text import spell_out_links
+from app.kernel.mail.templates import OwnLines, find_secret_case
+from app.kernel.text.rich.stored_text import spell_out_links
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
 from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:

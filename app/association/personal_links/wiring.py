@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.personal_links import domain, routes
-from app.association.personal_links.services import accounts, checking, link_kinds
+from app.association.personal_links.services import accounts, link_kinds, revocation
 from app.documents.files.services import file_uploaded
 from app.kernel.core import errors
 from app.kernel.jobs import worker
@@ -14,9 +14,9 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     link_kinds.subscribe(accounts.list_link_kinds)
-    file_uploaded.subscribe(checking.on_file_uploaded)
-    worker.long_jobs.subscribe(checking.check_next_file)
+    file_uploaded.subscribe(revocation.on_file_uploaded)
+    worker.long_jobs.subscribe(revocation.check_next_file)
     # Punctual jobs start at once. After an interrupted upgrade, no personal link works until the files are searched.
-    worker.punctual_jobs.add(checking.check_next_file)
-    upgraded.subscribe(checking.check_waiting_files)
-    restored.subscribe(checking.check_waiting_files)
+    worker.punctual_jobs.add(revocation.check_next_file)
+    upgraded.subscribe(revocation.check_waiting_files)
+    restored.subscribe(revocation.check_waiting_files)

@@ -12,7 +12,7 @@ from app.association.register.domain import CaseState, RecordDirection
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseChoice, CaseFilter
 from app.kernel.core import clock
-from app.kernel.database.editing import content_version
+from app.kernel.database.edit_conflicts import content_version
 from app.kernel.http.forms import ConfirmForm, DateField, EditForm, Form, InlineConflictForm, TextField, UploadsField
 from app.kernel.http.widgets import LongSelect
 from app.kernel.text import cleaning

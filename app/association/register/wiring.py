@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.organisation.services.duties import duties
 from app.association.organisation.services.numbering import number_series
 from app.association.register import domain, exchange, routes
-from app.association.register.routes import moving
+from app.association.register.routes import record_moves
 from app.association.register.services import cases, followers, handover
 from app.kernel.core import errors
 

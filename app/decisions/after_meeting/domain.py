@@ -10,7 +10,7 @@ from typing import Any
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.todo import Task
 from app.kernel.mail.statuses import UNDELIVERED_STATES, DeliveryStatus, MailState
-from app.kernel.text.notes import Note
+from app.kernel.text.margin_notes import Note
 from app.kernel.text.swedish import format_day, join_words, pluralize
 
 

@@ -19,7 +19,8 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import NOT_OVER, Panel, journey
+from app.meetings.agenda.domain import NOT_OVER, Panel
+from app.meetings.agenda.domain.meeting import progress
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS
 from app.meetings.agenda.services import workspace_panels
 
@@ -198,7 +199,7 @@ def render_page(
 
 def _build_next_step(meeting: Meeting, panels: Sequence[Panel]) -> dict[str, str] | None:
     """Build the button for a meeting whose minutes are not yet signed."""
-    step = journey.next_step(meeting.state, is_office=require_actor().may(PLAN_MEETINGS, meeting))
+    step = progress.next_step(meeting.state, is_office=require_actor().may(PLAN_MEETINGS, meeting))
     if step is None or step.endpoint == _ENDPOINT:
         return None
     href = url_if_allowed(step.endpoint, meeting, day=meeting.day)

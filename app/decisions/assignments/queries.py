@@ -20,7 +20,7 @@ from app.decisions.assignments.models import Commission
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_log, db, memo, secrecy
-from app.kernel.database.prepared import BoundStatement, Statement, prepared
+from app.kernel.database.prepared_statements import BoundStatement, Statement, prepared
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.corrections import queries as corrections
 from app.meetings.corrections.models import Correction

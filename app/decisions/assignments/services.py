@@ -21,17 +21,17 @@ from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import Origin
 from app.meetings.corrections.domain import list_paragraph_texts
 from app.meetings.corrections.queries import map_corrections_by_paragraph
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.endings import NOTED_CLAUSE
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 from app.meetings.minutes.domain.terms import ClauseSource, Problem
-from app.meetings.minutes.queries.frozen import find_frozen_row
+from app.meetings.minutes.queries.frozen_versions import find_frozen_row
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -5,8 +5,8 @@ from datetime import date
 
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import mask_personal_numbers
-from app.meetings.agenda.domain.change_notices import REMOTE_PLACE
+from app.kernel.text.sensitive_content import mask_personal_numbers
+from app.meetings.agenda.domain.meeting.change_notices import REMOTE_PLACE
 
 ANNOUNCE_MEETING = permission("budget_meeting.announce", is_office)
 

@@ -5,7 +5,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 
 _SUBJECT_TYPE = "meeting_announcement"  # about a meeting
 

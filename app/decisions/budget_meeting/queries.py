@@ -10,16 +10,16 @@ from app.association.organisation.models import NoticeBoard
 from app.decisions.budget_meeting import domain
 from app.decisions.budget_meeting.models import MeetingAnnouncement
 from app.kernel.core import clock
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_weekday
-from app.meetings.agenda.domain.change_notices import Audience, Recipient
+from app.meetings.agenda.domain.meeting.change_notices import Audience, Recipient
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.occasions import get_announced_time
+from app.meetings.agenda.queries.meeting.time_and_place import get_announced_time
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.queries.writing import find_adjournment_of
+from app.meetings.minutes.queries.draft_rows import find_adjournment_of
 
 
 def get_announced_occasion(session: Session, meeting: Meeting) -> str:

@@ -17,7 +17,7 @@ from app.meetings.agenda import queries as agenda_queries
 
 if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard
-    from app.meetings.agenda.domain.change_notices import Channel, Resumption
+    from app.meetings.agenda.domain.meeting.change_notices import Channel, Resumption
     from app.meetings.agenda.models import Meeting
 
 PROPOSAL_PATH = "/anslagstavla/budget/{day}"

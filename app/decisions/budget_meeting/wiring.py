@@ -4,10 +4,10 @@ from flask import Flask
 
 from app.decisions.budget_meeting import domain, queries, routes, services
 from app.kernel.core import errors, todo
-from app.meetings.agenda.queries.notice_recipients import other_recipients
+from app.meetings.agenda.queries.meeting.notice_recipients import other_recipients
 from app.meetings.agenda.services import summons_sent, workspace_panels
-from app.meetings.agenda.services.change_notices import others_notified
-from app.meetings.agenda.services.resumption import resumption_changed
+from app.meetings.agenda.services.meeting.change_notices import others_notified
+from app.meetings.agenda.services.meeting.resumption import resumption_changed
 
 
 def init_app(app: Flask) -> None:

@@ -12,7 +12,7 @@ from app.decisions.circulation import domain, queries, services
 from app.decisions.circulation.domain import Audience, Delivery, Recipient
 from app.decisions.circulation.services import SignedMinutes
 from app.kernel.core.actor import Actor
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.kernel.mail.statuses import explain_word_files
@@ -105,7 +105,7 @@ def _build_unsent_row(
         note,
         actions=[Action("Läs protokollet", url_for("minutes.read", day=meeting.day))],
         run=lambda _: services.send_minutes(session, actor=actor, meeting_id=meeting.id, audience=audience),
-        version=editing.content_version([recipients, delivery, len(minutes.corrections)]),
+        version=edit_conflicts.content_version([recipients, delivery, len(minutes.corrections)]),
         # Old minutes have probably gone another way.
         is_ticked=is_correction or meeting.state is not MeetingState.FINAL,
     )

@@ -18,7 +18,7 @@ from app.kernel.http.forms import (
     ValidationError,
 )
 from app.kernel.http.widgets import LongSelect
-from app.meetings.minutes.services.rulings import FIELD_PREFIX
+from app.meetings.minutes.services.decision.rulings import FIELD_PREFIX
 
 
 class DecisionForm(ClauseForm):

@@ -14,7 +14,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import WaitingMatter
 
 _LATE_REGISTRATION = timedelta(days=180)  # how long somebody who has left is still offered

@@ -23,7 +23,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_a
 from app.kernel.text.swedish import capfirst, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, Panel, PanelLack, WaitingReason
-from app.meetings.minutes.domain.decision_list import ListedDecision
+from app.meetings.minutes.domain.decision.decision_list import ListedDecision
 
 if TYPE_CHECKING:
     from app.association.register.models import Case

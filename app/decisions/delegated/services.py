@@ -39,18 +39,18 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters, secrecy
 from app.kernel.http import ui
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.mail.templates import queue_rendered, render_email
 from app.kernel.text import cleaning
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.services.carrying import return_notification
-from app.meetings.agenda.services.waiting import replace_notification
+from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.services.items.requeue import return_notification
+from app.meetings.agenda.services.items.waiting_matters import replace_notification
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.freezing import AttestedMinutes
-from app.meetings.minutes.domain.outcomes import is_dealt_with
+from app.meetings.minutes.domain.decision.outcomes import is_dealt_with
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body

@@ -9,7 +9,7 @@ from app.decisions.delegated import domain, routes, services
 from app.kernel.core import errors
 from app.kernel.core.todo import tasks
 from app.meetings.agenda.services import workspace_panels
-from app.meetings.agenda.services.waiting import matter_names
+from app.meetings.agenda.services.items.waiting_matters import matter_names
 from app.meetings.minutes.services import attested, attested_immediately
 from app.meetings.minutes.services.access import decision_years, decisions_between_meetings
 

@@ -29,12 +29,12 @@ from app.decisions.elections.domain import Election
 from app.decisions.elections.models import ElectionAnswer
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text.swedish import mentions_name
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction, CorrectionProposal
-from app.meetings.minutes.domain.elections import digest_clause, read_elections
+from app.meetings.minutes.domain.decision.chair_election import digest_clause, read_elections
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import Attendance, DecisionClause, OfficeElection, Paragraph
 from app.meetings.minutes.queries import is_attested_immediately

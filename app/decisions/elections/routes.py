@@ -21,7 +21,7 @@ from app.decisions.elections.forms import EnterForm
 from app.decisions.elections.queries import BoardElections
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
-from app.kernel.database import db, editing
+from app.kernel.database import db, edit_conflicts
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import format_day, join_words
@@ -96,7 +96,11 @@ def _build_row(session: Session, actor: Actor, board: BoardElections, election: 
         note += f" {join_words(replaced)} lämnar det uppdraget och är kvar som ledamot."
     # The checklist calls ``run`` if the row is ticked. ``version`` lets it refuse a row whose note has changed since.
     return replace(
-        row, note=note, run=run, version=editing.content_version([note]), actions=[Action("Ändra eller avstå", href)]
+        row,
+        note=note,
+        run=run,
+        version=edit_conflicts.content_version([note]),
+        actions=[Action("Ändra eller avstå", href)],
     )
 
 

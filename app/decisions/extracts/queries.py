@@ -21,13 +21,13 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
-from app.meetings.agenda.queries.agenda import list_annexes
-from app.meetings.agenda.queries.withdrawn import filter_readable
+from app.meetings.agenda.queries.annexes.annex_withdrawal import filter_readable
+from app.meetings.agenda.queries.items.agenda import list_annexes
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 from app.meetings.minutes.models import Extract, MinutesVersion, Paragraph

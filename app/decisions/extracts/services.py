@@ -26,16 +26,16 @@ from app.kernel.database import audit_log, db
 from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
 from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES
-from app.kernel.mail.templating import format_body, render_email
+from app.kernel.mail.templates import format_body, render_email
 from app.kernel.text import parsing
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.text.sensitive_content import SensitiveFinding
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain.journey import map_annex_names_by_sha256
+from app.meetings.agenda.domain.meeting.progress import map_annex_names_by_sha256
 from app.meetings.corrections.domain import format_correction_title, list_paragraph_texts
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 
 if TYPE_CHECKING:

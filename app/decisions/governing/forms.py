@@ -6,7 +6,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, SelectField
 
 from app.decisions.governing.domain import KIND_LABELS
-from app.decisions.governing.services.keeping import Upload
+from app.decisions.governing.services.document_edits import Upload
 from app.documents.files.domain import ACCEPT
 from app.kernel.http import forms
 

@@ -20,11 +20,11 @@ from app.documents.screening import queries as screening
 from app.documents.screening.domain import FileFinding
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import AgendaItem, Annex
 from app.meetings.agenda.queries import get_meeting
-from app.meetings.agenda.queries.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
-from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.agenda.queries.annexes.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
+from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import load_minutes
 

@@ -23,17 +23,17 @@ from app.decisions.governing import forms, queries
 from app.decisions.governing.domain import KEEP_GOVERNING, READ_GOVERNING
 from app.decisions.governing.models import GoverningDocument
 from app.decisions.governing.queries import VersionRow
-from app.decisions.governing.services import keeping
+from app.decisions.governing.services import document_edits
 from app.decisions.own_duties import queries as own_duties
 from app.documents.screening.services import approve_findings
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.panels import PanelLink
-from app.kernel.database import audit_log, db, editing
+from app.kernel.database import audit_log, db, edit_conflicts
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import DateField, Form, VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.queries import list_meetings_ahead
 
@@ -115,7 +115,9 @@ def _show_or_release(document_id: int) -> ViewResponse:
     files_to_publish += filter(None, [document.proposed_file])
     findings = queries.list_findings(session, files_to_publish) if may_keep and document.is_public else []
     # The version is a checksum of the findings, so that only those that the user has seen can be approved.
-    form = forms.ReleaseForm(version=editing.content_version([(each.sha256, each.description) for each in findings]))
+    form = forms.ReleaseForm(
+        version=edit_conflicts.content_version([(each.sha256, each.description) for each in findings])
+    )
     if form.validate_on_submit() and form.run_service(
         approve_findings, actor=actor, findings=findings, reason=form.release_reason.data or ""
     ):
@@ -145,10 +147,10 @@ def new() -> ViewResponse:
     form = forms.NewDocumentForm()
     if form.validate_on_submit():
         document = form.run_for_result(
-            keeping.add_document,
+            document_edits.add_document,
             actor=require_actor(),
-            facts=form.to_dataclass(keeping.DocumentFacts),
-            decided=form.to_dataclass(keeping.DecidedVersion),
+            facts=form.to_dataclass(document_edits.DocumentFacts),
+            decided=form.to_dataclass(document_edits.DecidedVersion),
             review_on=form.review_on.data,
         )
         if document:
@@ -162,7 +164,10 @@ def edit(document_id: int) -> ViewResponse:
     document = _get_document(document_id)
     form = forms.EditDocumentForm(obj=document)
     if form.validate_on_submit() and form.run_service(
-        keeping.edit_document, actor=require_actor(), document=document, facts=form.to_dataclass(keeping.DocumentFacts)
+        document_edits.edit_document,
+        actor=require_actor(),
+        document=document,
+        facts=form.to_dataclass(document_edits.DocumentFacts),
     ):
         return flash_and_redirect("Uppgifterna är sparade.", ".show", document_id=document_id)
     return form.render("decisions/governing/edit.html", document=document)
@@ -174,8 +179,8 @@ def register(document_id: int) -> ViewResponse:
     document = _get_document(document_id)
     form = forms.DecidedForm()
     if form.validate_on_submit():
-        decided = form.to_dataclass(keeping.DecidedVersion)
-        if form.run_service(keeping.register_version, actor=require_actor(), document=document, decided=decided):
+        decided = form.to_dataclass(document_edits.DecidedVersion)
+        if form.run_service(document_edits.register_version, actor=require_actor(), document=document, decided=decided):
             return flash_and_redirect("Versionen är registrerad.", ".show", document_id=document_id)
     return form.render("decisions/governing/register.html", document=document)
 
@@ -193,7 +198,7 @@ def propose(document_id: int) -> ViewResponse:
         str(meeting.meeting_id): format_day(meeting.held_on) + (" (kallelsen är skickad)" if meeting.summoned else "")
         for meeting in meetings
     }
-    if form.run_on_submit(keeping.propose_version, document=document):
+    if form.run_on_submit(document_edits.propose_version, document=document):
         return flash_and_redirect("Förslaget är sparat.", ".show", document_id=document_id)
     return form.render("decisions/governing/propose.html", document=document)
 
@@ -205,7 +210,7 @@ def withdraw(document_id: int) -> ViewResponse:
     if VersionForm(version=document.proposed_file_id).is_stale():  # the proposal has changed since the page was shown
         return redirect_to(".show", document_id=document_id)
     with db.transaction() as session:
-        keeping.withdraw_proposal(session, actor=require_actor(), document=document)
+        document_edits.withdraw_proposal(session, actor=require_actor(), document=document)
     return flash_and_redirect("Förslaget är återtaget. Filen finns kvar i diariet.", ".show", document_id=document_id)
 
 
@@ -214,7 +219,7 @@ def withdraw(document_id: int) -> ViewResponse:
 def correct(document_id: int, version_id: int) -> ViewResponse:
     row = _get_version(document_id, version_id)
     form = forms.FileForm()
-    if form.run_on_submit(keeping.correct_file, document=row.document, version=row.version):
+    if form.run_on_submit(document_edits.correct_file, document=row.document, version=row.version):
         return flash_and_redirect("Den rättade filen är sparad.", ".show", document_id=document_id)
     return form.render("decisions/governing/correct.html", document=row.document, version=row.version)
 
@@ -224,7 +229,7 @@ def correct(document_id: int, version_id: int) -> ViewResponse:
 def remove(document_id: int, version_id: int) -> ViewResponse:
     row = _get_version(document_id, version_id)
     form = Form()
-    if form.run_on_submit(keeping.remove_version, document=row.document, version=row.version):
+    if form.run_on_submit(document_edits.remove_version, document=row.document, version=row.version):
         return flash_and_redirect("Versionen är borttagen.", ".show", document_id=document_id)
     return form.render("decisions/governing/remove.html", document=row.document, version=row.version)
 

@@ -51,7 +51,7 @@ class SignedRuling(Base):
     confirmed_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), info=points.HISTORY)
     confirmed_by: Mapped[str] = mapped_column(default="", info=holds.ACTOR_NAME)
     applied_at: Mapped[datetime | None]
-    # Only if the case was opened to carry out some att-satser of a § that is not its own (``queries.shared``): their
+    # Only if the case was opened to carry out some att-satser of a § that is not its own (a shared §): their
     # positions in the §, and how many rättelser the § had when they were read.
     clause_positions: Mapped[list[Any] | None] = mapped_column(JSON(none_as_null=True), info=holds.NO_TEXT)
     correction_count: Mapped[int | None]

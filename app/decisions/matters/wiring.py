@@ -11,16 +11,16 @@ from app.decisions.after_meeting import services as after_meeting
 from app.decisions.matters import cli, domain, routes
 from app.decisions.matters.queries import between
 from app.decisions.matters.routes import appeals, findings, recusals
-from app.decisions.matters.services import audit, lifecycle, signed
+from app.decisions.matters.services import audit, lifecycle, signed_paragraphs
 from app.decisions.matters.services.recusals import map_hints
 from app.kernel.cli import audit_commands
 from app.kernel.core import errors, todo
 from app.kernel.core.actor import Actor
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
-from app.meetings.agenda.queries.sent import settled_between_meetings
+from app.meetings.agenda.queries.summons.sent_papers import settled_between_meetings
 from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed, text_corrected
-from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 from app.meetings.minutes.services import attested, attested_immediately
 
 if TYPE_CHECKING:
@@ -48,12 +48,12 @@ def init_app(app: Flask) -> None:
     register_hooks.case_panels.subscribe(recusals.build_case_panel)
     register_hooks.recusal_hints.subscribe(map_hints)
     audit_commands.add_command(cli.audit_decisions)
-    register_hooks.decision_recorded.subscribe(signed.on_decision_recorded)
+    register_hooks.decision_recorded.subscribe(signed_paragraphs.on_decision_recorded)
     register_hooks.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
     register_hooks.matter_called.subscribe(lifecycle.call_up_matter)
     settled_between_meetings.provide(between.map_settled)
-    ruling_correction_proposed.subscribe(signed.check_correction)
-    ruling_corrected.subscribe(signed.on_corrected)
+    ruling_correction_proposed.subscribe(signed_paragraphs.check_correction)
+    ruling_corrected.subscribe(signed_paragraphs.on_corrected)
     todo.tasks.subscribe(routes.list_tasks)
     todo.tasks.subscribe(findings.list_tasks)
     attested.subscribe(_audit_signed_minutes)

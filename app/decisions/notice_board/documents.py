@@ -8,7 +8,7 @@ from app.association.organisation.domain import Charter
 from app.decisions.notice_board.models import Posting
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day, join_words
-from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 
 _UNREACHABLE = "Ingen publik adress, så anslaget räknas inte"
 

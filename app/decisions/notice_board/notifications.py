@@ -15,11 +15,11 @@ from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url, has_public_address
 from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.templating import Email, queue_rendered, render_email, render_text
+from app.kernel.mail.templates import Email, queue_rendered, render_email, render_text
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 
 if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard

@@ -22,10 +22,10 @@ from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, prepared
-from app.kernel.text import sensitive
+from app.kernel.database.prepared_statements import Statement, prepared
+from app.kernel.text import sensitive_content
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.change_notices import REMOTE_PLACE
+from app.meetings.agenda.domain.meeting.change_notices import REMOTE_PLACE
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 
@@ -234,7 +234,7 @@ def list_coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
 def _describe_place(meeting: MeetingNotice) -> str:
     if meeting.is_remote:
         return REMOTE_PLACE if meeting.public and not meeting.cancelled else "på distans"
-    return sensitive.mask_personal_numbers(meeting.place)
+    return sensitive_content.mask_personal_numbers(meeting.place)
 
 
 def _select_coming_meetings(*, today: date) -> Statement:

@@ -10,7 +10,7 @@ from app.association.reminders.services import awaited
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.notice_board import domain, notifications, queries, routes, services
 from app.decisions.notice_board.routes import public
-from app.decisions.notice_board.services import last_day, proving
+from app.decisions.notice_board.services import last_day, proofs
 from app.documents.files.services import register_renderer
 from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
@@ -29,10 +29,10 @@ def init_app(app: Flask) -> None:
     board_used.provide(queries.has_notices)
     worker.periodic_tasks.subscribe(services.take_down_due_notices)
     worker.periodic_tasks.subscribe(last_day.notify_all_registrars)
-    worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
+    worker.periodic_tasks.subscribe(proofs.queue_warning_when_unseen)
     awaited.subscribe(notifications.list_awaited)
     public.init_app(app)
-    register_renderer("anslagsbevis", proving.render_proof)
+    register_renderer("anslagsbevis", proofs.render_proof)
     workspace_panels.subscribe(routes.build_notice_panel)
     after_meeting.rows.subscribe(routes.list_rows)
     after_meeting.sections.subscribe(routes.render_section)

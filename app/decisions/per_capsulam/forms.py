@@ -23,7 +23,7 @@ from app.kernel.http.forms import (
     TextField,
 )
 from app.kernel.http.widgets import LongSelect
-from app.meetings.minutes.services.rulings import FIELD_PREFIX
+from app.meetings.minutes.services.decision.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
     from app.association.organisation.queries.seats import SeatRow

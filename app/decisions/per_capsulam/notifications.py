@@ -10,7 +10,7 @@ from app.association.organisation.queries.departures import may_email
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import ReminderEmail
 from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 
 
 def queue_question(

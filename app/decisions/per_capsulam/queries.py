@@ -18,7 +18,7 @@ from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDeci
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import WaitingMatter
 
 

@@ -23,12 +23,12 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_reasons
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
-from app.kernel.database import audit_log, db, editing
+from app.kernel.database import audit_log, db, edit_conflicts
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.domain.decision_list import ListedDecision
+from app.meetings.minutes.domain.decision.decision_list import ListedDecision
 from app.meetings.minutes.domain.sentences import describe_vacant_seats
 
 if TYPE_CHECKING:
@@ -302,7 +302,7 @@ def send(decision_id: int) -> ViewResponse:
     """Show who will be asked, and send the question."""
     question = _get_draft_or_redirect(decision_id)
     form = forms.SendForm(
-        version=editing.content_version([question.version_id, [attached.id for attached in question.papers]])
+        version=edit_conflicts.content_version([question.version_id, [attached.id for attached in question.papers]])
     )
     if form.is_stale():
         return redirect_to("per_capsulam.decision", decision_id=decision_id)

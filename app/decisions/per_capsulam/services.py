@@ -36,11 +36,11 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.panels import PanelLink
 from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_chain import Finding, Verification
-from app.kernel.mail.templating import Email, render_email
+from app.kernel.mail.templates import Email, render_email
 from app.kernel.text import cleaning
 from app.kernel.text.swedish import join_words, pluralize
-from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.minutes.domain.freezing import AttestedMinutes
+from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 
 _record_audit = audit_log.Recorder("per_capsulam")
 

@@ -13,7 +13,7 @@ from app.kernel.core import errors
 from app.kernel.core.todo import tasks
 from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
-from app.meetings.agenda.services.waiting import matter_names
+from app.meetings.agenda.services.items.waiting_matters import matter_names
 from app.meetings.minutes.services import attested
 from app.meetings.minutes.services.access import decision_years, decisions_between_meetings
 

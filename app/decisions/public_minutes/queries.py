@@ -40,9 +40,9 @@ from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, memo, secrecy, text_search
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, prepared
-from app.kernel.text import lemmas, search_terms
-from app.meetings.agenda.domain.agenda import PROCEDURAL_PARTS, ItemKind
+from app.kernel.database.prepared_statements import Statement, prepared
+from app.kernel.text import search_keys, search_terms
+from app.meetings.agenda.domain.items.agenda import PROCEDURAL_PARTS, ItemKind
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import ATTESTED, Outcome
@@ -152,7 +152,7 @@ def search_paragraphs(session: Session, query: str, today: date) -> list[Hit]:
     """
     search_text = register.resolve_search_text(session, " ".join(query.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
-    words = map(lemmas.stem, search_terms.split_query(search_text))
+    words = map(search_keys.stem, search_terms.split_query(search_text))
     holds_every_word = and_(*(text_search.contains_any_spelling(session, word, *texts) for word in words))
     of_day = and_(
         PublishedVersion.meeting_on == search_terms.try_parse_date(search_text), PublishedParagraph.position == 0

@@ -32,7 +32,7 @@ from app.kernel.http import rate_limits, ui
 from app.kernel.http.authz import PUBLIC, authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
-from app.kernel.text import cleaning, lemmas, search_terms
+from app.kernel.text import cleaning, search_keys, search_terms
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import PanelLink
 from app.meetings.minutes import queries as minutes
@@ -129,7 +129,7 @@ def _render_search_results(query: str) -> ViewResponse:
         marked=[
             spelling
             for word in search_terms.split_query(query)
-            for spelling in dict.fromkeys((*search_terms.spellings(word), lemmas.stem(word)))
+            for spelling in dict.fromkeys((*search_terms.spellings(word), search_keys.stem(word)))
         ],
         highlighted=domain.highlight_matches,
         title_of=format_minutes_title,

@@ -36,7 +36,7 @@ from app.kernel.database.audit_chain import Finding as Fault
 from app.kernel.database.audit_chain import Verification
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.queries.agenda import list_annexes
+from app.meetings.agenda.queries.items.agenda import list_annexes
 from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED

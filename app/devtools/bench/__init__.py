@@ -22,8 +22,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.ops import schema
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.services.agenda import add_item
-from app.meetings.agenda.services.annexes import add_annex
+from app.meetings.agenda.services.annexes.annex_files import add_annex
+from app.meetings.agenda.services.items.agenda import add_item
 
 LARGE_MEETING = date(2027, 3, 12)
 DOCUMENT_BUDGET = 3.0

@@ -20,7 +20,7 @@ from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import services as reports
 from app.kernel.core.actor import Actor
 
@@ -64,8 +64,8 @@ def _create_paid_initiative(session: Session, actor: Actor, year: int, number: i
     case = register_cases.open_case(session, actor=actor, heading=name)
     initiative = initiatives.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
     amounts = {line.key: line.granted for line in payments.get_account(session, initiative).lines}
-    entry = adjusting.Adjustment(actor, initiative, payments.get_account_version(session, initiative), "")
-    adjusting.record_earlier_payment(session, entry, amounts=amounts, day=year_end)
+    entry = adjustments.Adjustment(actor, initiative, payments.get_account_version(session, initiative), "")
+    adjustments.record_earlier_payment(session, entry, amounts=amounts, day=year_end)
     return initiative
 
 

@@ -22,7 +22,7 @@ from app.documents.files.domain import PDF
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.records.erasure.queries.scanning import map_typed_columns
+from app.records.erasure.queries.passage_search import map_typed_columns
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile, SearchPassage
 from app.site.search.services.files import IndexedText, add_text, prepare_text

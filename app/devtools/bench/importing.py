@@ -12,7 +12,7 @@ from pathlib import Path
 from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, reference
 from app.devtools.demo.people import load_association
-from app.kernel.text import lemmas
+from app.kernel.text import search_keys
 
 ROWS = 5000
 _ROUNDS = 5  # a shared machine changes speed during one import, which the scaling cannot see
@@ -20,7 +20,7 @@ _ROUNDS = 5  # a shared machine changes speed during one import, which the scali
 
 def measure(folder: Path, rows: int = ROWS) -> BenchRow:
     """Benchmark importing a register, compared with plain SQLite and a tenth of the rows."""
-    lemmas.load_dictionary()  # as a running server has
+    search_keys.load_dictionary()  # as a running server has
     tenth, whole = (_measure_median(folder, count) for count in (rows // 10, rows))
     insert_plainly = partial(_insert_plainly, folder / f"{rows}.csv")
     floor = reference.measure_scaled(partial(bench.median_ms, insert_plainly, 5, time.process_time))

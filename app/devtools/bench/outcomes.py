@@ -23,7 +23,7 @@ from app.funding.initiatives.domain import OwnAnswers, OwnDescription
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain.activities import build_project_activity
 from app.funding.payments.queries import get_account_version
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.queries.sheets import build_sheet
@@ -31,11 +31,11 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
-from app.reporting.annual_report.services import contents, writing
+from app.reporting.annual_report.services import contents, drafts
 from app.reporting.indicators import services as indicators
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.domain import SurveyEvent, catalogue
-from app.reporting.surveys.services import answering
+from app.reporting.surveys.services import answers as answer_services
 
 _OWN_PROJECTS = {"Kunskapsdagar": InitiativeDirection.STRUCTURAL, "Hälsolyftet": InitiativeDirection.INDIVIDUAL}
 _GOALS = (
@@ -59,14 +59,14 @@ def seed_years(session: Session, actor: Actor, years: range, initiatives: int = 
                 _report_on_grant(session, actor, initiative)
                 if year != years[-1]:
                     version = get_account_version(session, initiative)
-                    entry = adjusting.Adjustment(actor, initiative, version, "Beloppet är litet.")
-                    adjusting.settle_initiative(session, entry, claim=None, waives=True)
+                    entry = adjustments.Adjustment(actor, initiative, version, "Beloppet är litet.")
+                    adjustments.settle_initiative(session, entry, claim=None, waives=True)
         for name, direction in list(_OWN_PROJECTS.items())[:initiatives]:
             _run_own_project(session, actor, f"{name} {year}", direction, year)
         _run_survey(session, actor, year, list(granted[:_LINKS_TO_INITIATIVES]))
         following_goals.begin_goal_year(session, actor, year)
     indicators.choose_public(session, actor=actor, year=years[-1], keys=indicators.map_offers(session, years[-1]))
-    report = writing.create_document(session, actor=actor, kind=PaperKind.ANNUAL, year=years[-1])
+    report = drafts.create_document(session, actor=actor, kind=PaperKind.ANNUAL, year=years[-1])
     contents.choose_annexes(session, actor=actor, document_id=report.id, annexes=_ANNEXES)
 
 
@@ -121,6 +121,6 @@ def _run_survey(session: Session, actor: Actor, year: int, initiatives: list[Ini
     surveys.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     for link in list(survey.invitations):
         sheets = (16, 12, 0)[: len(survey.groups[link.group].genders)]
-        answering.add_bundle(session, actor=actor, link=link, counts=invent_counts(link, sheets))
+        answer_services.add_bundle(session, actor=actor, link=link, counts=invent_counts(link, sheets))
     for event in (SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
         surveys.transition_survey(session, actor=actor, survey=survey, event=event)

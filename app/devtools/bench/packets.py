@@ -32,10 +32,10 @@ from app.documents.files.models import PdfCopy
 from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
-from app.meetings.packets.services.making import build_next_packet
+from app.meetings.packets.services.build_job import build_next_packet
 
 ITEMS, ANNEXES, IN_WORD, PAGES = 25, 60, 6, 4
 _ROUNDS = 3

@@ -26,11 +26,11 @@ from app.documents.kinds import ANSOKAN, BEREDNINGSUNDERLAG, GRUPPRAPPORT, RAPPO
 from app.kernel.core import clock
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries import get_meeting_on
-from app.meetings.agenda.queries.agenda import load_agenda
-from app.meetings.agenda.services.annexes import attach_stored_files
-from app.meetings.minutes.services.session import begin_minutes
+from app.meetings.agenda.queries.items.agenda import load_agenda
+from app.meetings.agenda.services.annexes.annex_files import attach_stored_files
+from app.meetings.minutes.services.lifecycle.open_and_close import begin_minutes
 from app.site.search import services as search
-from app.site.search.services.reading import read_next_file
+from app.site.search.services.file_indexer import read_next_file
 
 Call = Callable[[], object]
 Installation = tuple[Flask, FlaskClient]

@@ -16,7 +16,7 @@ from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, pages
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.queries import get_meeting_on
-from app.meetings.minutes.services.session import begin_minutes
+from app.meetings.minutes.services.lifecycle.open_and_close import begin_minutes
 
 MINUTES = f"/sammantraden/{bench.LARGE_MEETING}/protokoll/skriv"
 ITEMS, CLAUSES, ANNEXES = 20, 5, 60

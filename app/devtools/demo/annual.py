@@ -15,13 +15,13 @@ from app.devtools.demo.play import Player
 from app.devtools.seed_files import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
-from app.funding.figures.services.paging import measuring_in_place
+from app.funding.figures.services.contents_pages import measuring_in_place
 from app.kernel.database import memo
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import adopting, audits, contents, sending, signing, writing
+from app.reporting.annual_report.services import adoption, audits, contents, dispatch, drafts, signatures
 
 YEAR = earlier_years.YEARS[-1]
 ADOPTED_ON = date(YEAR + 1, 3, 21)
@@ -41,19 +41,19 @@ def play_annual_report(player: Player) -> None:
     session, office = player.session, player.cast.director
     with frozen_on(ADOPTED_ON - timedelta(days=14)):
         files.upload_branding(session, actor=office, files={domain.LOGOTYPE: _draw_logotype()})
-        document = writing.create_document(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
+        document = drafts.create_document(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         document_args: dict[str, Any] = {**player.cast.office, "document_id": document.id}
         _describe_initiatives(document, document_args)  # first, since each review builds all chosen annexes
         _write_sections(player, document, document_args)
         _add_pictures(document, document_args)
-        adopting.freeze_document(**document_args)
+        adoption.freeze_document(**document_args)
     _adopt_at_meeting(player, document_args)
     # Starting LibreOffice takes seconds. The PDF gets its page numbers anyway.
     measuring = measuring_in_place() if player.is_detailed else nullcontext()
     with frozen_on(_SIGNED_ON), measuring:
         board = [signer.person_id for signer in queries.list_awaited_signers(session, document)]
         scan = _build_pdf_upload("Underskrifter")
-        signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **document_args)
+        signatures.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **document_args)
     _play_audit_and_discharge(player, document_args)
 
 
@@ -87,7 +87,7 @@ def _write_sections(player: Player, document: YearDocument, document_args: dict[
     contents.choose_annexes(annexes=computed, **document_args)
     annex_content = earlier_years.SEED["annex"]
     annex = contents.add_annex(heading=annex_content["heading"], **document_args)
-    writing.save_section(section_id=annex.id, version=annex.version_id, **annex_content, **document_args)
+    drafts.save_section(section_id=annex.id, version=annex.version_id, **annex_content, **document_args)
 
 
 def _add_pictures(document: YearDocument, document_args: dict[str, Any]) -> None:
@@ -130,7 +130,7 @@ def _adopt_at_meeting(player: Player, document_args: dict[str, Any]) -> None:
     attested_on = office_day(_SIGNED_ON - timedelta(days=2))
     with frozen_on(ADOPTED_ON - timedelta(days=11)):
         meeting = player.plan(ADOPTED_ON)
-        adopting.place_on_agenda(meeting_id=meeting.id, **document_args)
+        adoption.place_on_agenda(meeting_id=meeting.id, **document_args)
         player.summon(meeting)
     with frozen_on(ADOPTED_ON, 8):
         player.open(meeting, attested_on)
@@ -143,17 +143,17 @@ def _play_audit_and_discharge(player: Player, document_args: dict[str, Any]) -> 
     session, auditor = player.session, player.cast.people["margareta"]
     members = organisation.list_members(session)
     with frozen_on(_SIGNED_ON):
-        sending.send_document(recipients=[sending.Recipient(auditor.name, auditor.email)], **document_args)
+        dispatch.send_document(recipients=[dispatch.Recipient(auditor.name, auditor.email)], **document_args)
     with frozen_on(_AUDITED_ON):
         for name, title in ((auditor.name, "Revisionsberättelse"), ("Statens revisor", "Revisionsberättelse, staten")):
             audits.register_audit_report(auditor=name, day=_AUDITED_ON, file=_build_pdf_upload(title), **document_args)
         recipients = [
-            sending.Recipient(
+            dispatch.Recipient(
                 association_member.name, f"registrator-{association_member.id}@klubba.example", association_member.id
             )
             for association_member in members
         ]
-        sending.send_document(recipients=recipients, **document_args)
+        dispatch.send_document(recipients=recipients, **document_args)
     _record_discharges(_DISCHARGED, document_args)
 
 
@@ -166,5 +166,5 @@ def _record_discharges(days: dict[str, date], document_args: dict[str, Any]) -> 
     for member in organisation.list_members(document_args["session"]):
         if day := days.get(member.name):
             with frozen_on(day + timedelta(days=7)):
-                answer = sending.DischargeAnswer(day, granted=True, extract=_build_pdf_upload("Protokollsutdrag"))
-                sending.record_discharge(member_id=member.id, answer=answer, **document_args)
+                answer = dispatch.DischargeAnswer(day, granted=True, extract=_build_pdf_upload("Protokollsutdrag"))
+                dispatch.record_discharge(member_id=member.id, answer=answer, **document_args)

@@ -25,8 +25,10 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives import services as initiative_services
 from app.funding.preparation import queries as rounds
 from app.funding.preparation.domain import Ground
-from app.funding.preparation.services import agenda, briefs, meetings, opinions
-from app.funding.preparation.services import rounds as round_services
+from app.funding.preparation.services.board import agenda, briefs
+from app.funding.preparation.services.group_meeting import meetings
+from app.funding.preparation.services.opinions import member_opinions
+from app.funding.preparation.services.opinions import rounds as round_services
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Cell, Ruling, get_full_amounts
 from app.funding.rulings.services import frame, letters, proposals
@@ -34,7 +36,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.days import working_day_on_or_after, working_day_on_or_before
 from app.kernel.database import db
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.queries import list_open_treatments
 from app.meetings.minutes.services import set_ruling
@@ -192,7 +194,7 @@ class ApplicationPlayer:
         if plan.recused:
             opinion_args = self._build_opinion_args(round_, plan.recused)
             with frozen_on(day):
-                opinions.submit_opinion(
+                member_opinions.submit_opinion(
                     self.session, **opinion_args, ground=Ground.PARTY, text="Organisationen är sökande."
                 )
 
@@ -292,7 +294,7 @@ class ApplicationPlayer:
             text = (remarks or {}).get(key, _REASONS[stance])
             opinion_args = self._build_opinion_args(round_, key)
             with frozen_on(day):
-                opinions.submit_opinion(self.session, **opinion_args, stance=stance, ore=ore, text=text)
+                member_opinions.submit_opinion(self.session, **opinion_args, stance=stance, ore=ore, text=text)
 
     def _build_opinion_args(self, round_: Preparation, key: str) -> dict[str, Any]:
         """Build the service arguments for a group member's own organisation's opinion."""

@@ -15,8 +15,9 @@ from app.kernel.core.days import working_day_on_or_before
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, replying, waiting
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.items import agenda, waiting_matters
+from app.meetings.agenda.services.summons import replies
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.models import MeetingPlan
@@ -80,7 +81,7 @@ def _edit_draft_agenda(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
     item = next(row for row in item_queries.load_agenda(cast.session, meeting.id) if row.annexes)
     agenda.edit_item(**cast.on(meeting), item_id=item.id, version=item.version, details=ItemDetails(planned_minutes=45))
-    waiting.set_authors(**cast.on(meeting), item_id=item.id, person_ids=[cast.people["mikael"].id])
+    waiting_matters.set_authors(**cast.on(meeting), item_id=item.id, person_ids=[cast.people["mikael"].id])
     agenda.add_item(
         **cast.on(meeting),
         heading="Val av ersättare i utvecklingsgruppen",
@@ -96,7 +97,7 @@ def reply_to_summons(cast: Cast, meeting: Meeting) -> None:
     summoned_ids = {row.person_id for row in queries.list_replies(session, meeting.id)}
     for key, answer, comment in _ANSWERS:
         if (person_id := cast.people[key].id) in summoned_ids:
-            replying.give_answer(
+            replies.give_answer(
                 session, actor=None, meeting=meeting, person_id=person_id, answer=answer, comment=comment
             )
     item = next(row for row in item_queries.load_agenda(session, meeting.id) if row.annexes)

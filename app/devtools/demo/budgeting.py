@@ -12,11 +12,13 @@ from app.devtools.seed_files import read_seed
 from app.finance.books.domain.lines import INDIVIDUAL, STATE
 from app.finance.budget import queries, services
 from app.finance.budget.domain import plan as rules
-from app.finance.budget.domain.consulting import Answer, Stance
+from app.finance.budget.domain.consultation import Answer, Stance
+from app.finance.budget.domain.contribution_shares import Basis, Request, parse_key
 from app.finance.budget.domain.plan import YEAR_OFFSETS, Amounts, BudgetItem
-from app.finance.budget.domain.sharing import Basis, Request, parse_key
 from app.finance.budget.models import Budget, Consultation
-from app.finance.budget.services import adopting, consulting, contributing, outside
+from app.finance.budget.services import consultation as consultation_services
+from app.finance.budget.services import contributions as contribution_services
+from app.finance.budget.services import outside, proposal
 from app.finance.ledger import queries as ledger_queries
 from app.funding.ledger.queries import build_initiative_activity
 from app.kernel.core import clock
@@ -54,8 +56,8 @@ def bring_before_board(cast: Cast, meeting: Meeting, year: int, today: date) -> 
     with frozen_on(clock.today() - timedelta(days=35)):
         budget = desk.draft_proposal()
         consultation = desk.consult()
-    consulting.close_consultation(**cast.office, consultation=consultation)
-    adopting.propose_budget(cast.session, budget=budget, meeting_id=meeting.id, **desk.budget_args)
+    consultation_services.close_consultation(**cast.office, consultation=consultation)
+    proposal.propose_budget(cast.session, budget=budget, meeting_id=meeting.id, **desk.budget_args)
 
 
 def play_next_budget(session: Session, actor: Actor, today: date) -> None:
@@ -71,7 +73,7 @@ def play_next_budget(session: Session, actor: Actor, today: date) -> None:
         consultation = desk.consult()
     if consultation.due_on < today:
         with frozen_on(office_day(consultation.due_on + timedelta(days=1), later=True)):
-            consulting.close_consultation(session, actor=actor, consultation=consultation)
+            consultation_services.close_consultation(session, actor=actor, consultation=consultation)
 
 
 def _load_original_grants(session: Session, year: int) -> Amounts:
@@ -123,7 +125,7 @@ class BudgetPlayer:
         members = {member.name: member.id for member in queries.list_members(session, self.year)}
         keys = {members[name]: parse_key(key, basis) for name, key in _SEED["keys"].items()}
         ore = 100 * self.seed["contributions"]
-        contributing.split_contributions(session, ore=ore, basis=basis, keys=keys, **self.contribution_args)
+        contribution_services.split_contributions(session, ore=ore, basis=basis, keys=keys, **self.contribution_args)
         row = services.create_draft(session, actor=self.actor, year=self.year)
         seed_amounts: Amounts = {
             BudgetItem(line, name): tuple(100 * kronor for _ in YEAR_OFFSETS)
@@ -156,7 +158,7 @@ class BudgetPlayer:
     def enter_state_contribution(self) -> None:
         for contribution in queries.list_shares_for_year(self.session, self.year):
             if contribution.line == STATE and (kronor := self.seed.get("from_the_state")):
-                contributing.record_member_decision(
+                contribution_services.record_member_decision(
                     self.session,
                     member_id=contribution.member_id,
                     decided=100 * kronor,
@@ -172,14 +174,14 @@ class BudgetPlayer:
             for contribution in contributions
         }
         request = Request(requests_by_member, clock.today() + timedelta(days=30), "Bankgiro", _SEED["giro"])
-        contributing.request_contributions(self.session, payment_request=request, **self.contribution_args)
+        contribution_services.request_contributions(self.session, payment_request=request, **self.contribution_args)
 
     def receive(self) -> None:
         """Record each member's outstanding contribution as paid today."""
         for contribution in queries.list_shares_for_year(self.session, self.year):
             ore = (contribution.requested or contribution.decided) - contribution.received
             if ore:
-                contributing.record_payment(
+                contribution_services.record_payment(
                     self.session, member_id=contribution.member_id, ore=ore, day=clock.today(), **self.contribution_args
                 )
 
@@ -188,13 +190,13 @@ class BudgetPlayer:
         session = self.session
         emails = {member.id: _invent_email(member.name) for member in queries.list_members(session, self.year)}
         due_on = clock.today() + timedelta(days=28)
-        consultation = consulting.send_proposal(
+        consultation = consultation_services.send_proposal(
             session, actor=self.actor, year=self.year, due_on=due_on, message="", emails=emails
         )
         views = {view.member.name: view for view in consultation.views}
         for member, stance, answered_by, text in _SEED["consultation"]["views"]:
             answer = Answer(Stance(stance), text, answered_by, clock.today())
-            consulting.save_answer(session, actor=None, view=views[member], version=0, answer=answer)
+            consultation_services.save_answer(session, actor=None, view=views[member], version=0, answer=answer)
         return consultation
 
 

@@ -14,7 +14,7 @@ from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import queries, services
 from app.funding.reports.domain.sheet import Sheet
 from app.funding.reports.queries.sheets import build_sheet
@@ -65,7 +65,7 @@ def play_initiatives(session: Session, office: Actor) -> None:
             with frozen_on(period.due_on - timedelta(days=12)):
                 _submit_report(session, office, initiative, seed, period.number)
         with frozen_on(date(YEARS[-1] + 1, 2, 21)):
-            adjusting.settle_initiative(session, _build_adjustment(session, office, initiative), claim=None)
+            adjustments.settle_initiative(session, _build_adjustment(session, office, initiative), claim=None)
             initiative_services.end_initiative(session, actor=office, initiative_id=initiative.id)
 
 
@@ -89,14 +89,14 @@ def _import_initiative(session: Session, office: Actor, seed: PastInitiative, pa
     return initiative
 
 
-def _build_adjustment(session: Session, office: Actor, initiative: Initiative) -> adjusting.Adjustment:
-    return adjusting.Adjustment(office, initiative, payments.get_account_version(session, initiative), "")
+def _build_adjustment(session: Session, office: Actor, initiative: Initiative) -> adjustments.Adjustment:
+    return adjustments.Adjustment(office, initiative, payments.get_account_version(session, initiative), "")
 
 
 def _enter_payments(session: Session, office: Actor, initiative: Initiative, seed: PastInitiative) -> None:
     for line, kronor in zip(payments.get_account(session, initiative).lines, seed.paid, strict=True):
         entry, day = _build_adjustment(session, office, initiative), office_day(date(line.key.year, 12, 15))
-        adjusting.record_earlier_payment(session, entry, amounts={line.key: 100 * kronor}, day=day)
+        adjustments.record_earlier_payment(session, entry, amounts={line.key: 100 * kronor}, day=day)
 
 
 def _submit_report(session: Session, office: Actor, initiative: Initiative, seed: PastInitiative, number: int) -> None:

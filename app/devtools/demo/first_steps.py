@@ -13,9 +13,9 @@ from app.documents.confirmations.services import confirm
 from app.funding.agreements.services import choose_payment_rhythm
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.domain.assumed import summarize_roster
+from app.meetings.minutes.domain.locking.unconfirmed_defaults import summarize_roster
 from app.meetings.minutes.queries import load_minutes
-from app.meetings.minutes.services.attendance import set_distance
+from app.meetings.minutes.services.attendance.roll_call import set_distance
 
 _DISTANCE_BASIS = "styrelsens beslut om deltagande på distans i arbetsordningen"
 

@@ -12,7 +12,7 @@ from app.devtools.seed_files import read_seed, to_dataclass
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import memo
-from app.kernel.text import table_writer
+from app.kernel.text.spreadsheets import table_writer
 from app.reporting.goals import queries, services
 from app.reporting.goals.domain import goals
 from app.reporting.goals.models import GoalYear, GoodExample

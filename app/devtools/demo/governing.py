@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from sqlalchemy.orm import Session
 
 from app.decisions.governing.domain import KIND_LABELS, GoverningKind
-from app.decisions.governing.services import keeping
+from app.decisions.governing.services import document_edits
 from app.decisions.own_duties import services as own_duties
 from app.decisions.own_duties.domain import Recurrence
 from app.devtools.demo import frozen_on
@@ -26,9 +26,11 @@ def play_governing(session: Session, office: Actor, today: date) -> None:
     with frozen_on(day):
         for kind, (reference, decided_on) in _DECISIONS.items():
             name = KIND_LABELS[kind]
-            facts = keeping.DocumentFacts(name, kind, is_public=True)
-            decided = keeping.DecidedVersion(keeping.Upload(f"{name}.pdf", one_page_pdf(name)), reference, decided_on)
-            keeping.add_document(session, actor=office, facts=facts, decided=decided)
+            facts = document_edits.DocumentFacts(name, kind, is_public=True)
+            decided = document_edits.DecidedVersion(
+                document_edits.Upload(f"{name}.pdf", one_page_pdf(name)), reference, decided_on
+            )
+            document_edits.add_document(session, actor=office, facts=facts, decided=decided)
         check = own_duties.DutyFacts("Stickprov på attester", day, Recurrence.YEARLY)
         duty = own_duties.add_duty(session, actor=office, facts=check)
         note = "Fem utbetalningar är granskade utan anmärkning."
@@ -38,12 +40,14 @@ def play_governing(session: Session, office: Actor, today: date) -> None:
 def bring_before_board(cast: Cast, meeting: Meeting) -> None:
     """Propose a new styrdokument to the meeting, and add a yearly duty for the board that is due a week after it."""
     name = "Plan för intern kontroll"
-    facts = keeping.DocumentFacts(name, GoverningKind.OTHER, is_public=True)
-    document = keeping.add_document(**cast.office, facts=facts, decided=keeping.DecidedVersion())  # no version yet
-    keeping.propose_version(
+    facts = document_edits.DocumentFacts(name, GoverningKind.OTHER, is_public=True)
+    document = document_edits.add_document(
+        **cast.office, facts=facts, decided=document_edits.DecidedVersion()
+    )  # no version yet
+    document_edits.propose_version(
         **cast.office,
         document=document,
-        file=keeping.Upload(f"{name}.pdf", one_page_pdf(name)),
+        file=document_edits.Upload(f"{name}.pdf", one_page_pdf(name)),
         applies_from=meeting.held_on + timedelta(days=14),
         meeting_id=meeting.id,
     )

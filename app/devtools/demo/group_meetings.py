@@ -13,7 +13,7 @@ from app.devtools.seed_files import one_page_pdf
 from app.funding.applications.models import GroupMeeting
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.queries import summonses as summons_queries
-from app.funding.preparation.services import meetings, planning, summoning
+from app.funding.preparation.services.group_meeting import meetings, send_summons, summons_content
 from app.kernel.core.days import working_day_on_or_before
 
 _OCCASION = Occasion(time(9), time(11, 30), OFFICE_ROOM, "https://mote.klubba.example/lsg")
@@ -41,7 +41,7 @@ def play_group_meetings(cast: Cast, today: date) -> None:
             present="\n".join(cast.people[seed.key].name for seed in seed_people.LSG),
             notes={point: _NOTES[point.heading] for point in summons_queries.list_points(cast.session, past.id)},
         )
-        summoning.send_notes(**cast.office, meeting_id=past.id)
+        send_summons.send_notes(**cast.office, meeting_id=past.id)
     coming = select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on > today)
     with frozen_on(working_day_on_or_before(today - timedelta(days=3))):
         _summon(cast, cast.session.scalars(coming).one(), _NEXT_POINTS)
@@ -51,14 +51,16 @@ def plan_todays_meeting(cast: Cast, today: date) -> None:
     todays = select(GroupMeeting).filter_by(held_on=today, body=cast.groups["development"])
     meeting = cast.session.scalars(todays).one()
     with frozen_on(today - timedelta(days=14)):
-        planning.save_plan(
+        summons_content.save_plan(
             **cast.office, meeting=meeting, version=meeting.version_id, occasion=_AFTER_THE_BOARD, headings={}
         )
 
 
 def _summon(cast: Cast, meeting: GroupMeeting, headings: Iterable[str]) -> None:
-    planning.save_plan(**cast.office, meeting=meeting, version=meeting.version_id, occasion=_OCCASION, headings={})
-    planning.add_points(**cast.office, meeting=meeting, headings=headings)
+    summons_content.save_plan(
+        **cast.office, meeting=meeting, version=meeting.version_id, occasion=_OCCASION, headings={}
+    )
+    summons_content.add_points(**cast.office, meeting=meeting, headings=headings)
     point = summons_queries.list_points(cast.session, meeting.id)[0]
-    planning.add_file(**cast.office, point=point, filename="Väntetider.pdf", content=one_page_pdf("Väntetider"))
-    summoning.send_summons(**cast.office, meeting_id=meeting.id)
+    summons_content.add_file(**cast.office, point=point, filename="Väntetider.pdf", content=one_page_pdf("Väntetider"))
+    send_summons.send_summons(**cast.office, meeting_id=meeting.id)

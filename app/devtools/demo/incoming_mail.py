@@ -7,8 +7,8 @@ from hashlib import sha256
 
 from sqlalchemy.orm import Session
 
-from app.association.inbox.services.downloading import Fetched, build_row
-from app.association.inbox.services.listing import add_message
+from app.association.inbox.services.download import Fetched, build_row
+from app.association.inbox.services.new_messages import add_message
 from app.devtools.demo import frozen_on
 from app.devtools.seed_files import one_page_pdf, read_seed
 from app.kernel.core import clock

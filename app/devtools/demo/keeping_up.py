@@ -10,15 +10,15 @@ from app.devtools.demo import annual, frozen_on
 from app.devtools.demo.people import Cast
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import services as reports
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.days import working_day_on_or_after
 from app.meetings.agenda.domain import MeetingState, WaitingReason
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.agenda import list_waiting_matters
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.queries.items.agenda import list_waiting_matters
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.queries import list_duties
 
@@ -52,8 +52,8 @@ def _settle_ended_initiatives(cast: Cast) -> None:
     for initiative, _, _ in payments.list_ending_initiatives(cast.session):
         version = payments.get_account_version(cast.session, initiative)
         with frozen_on(initiative.ends_on + timedelta(days=120)):
-            entry = adjusting.Adjustment(cast.director, initiative, version, "")
-            adjusting.settle_initiative(cast.session, entry, claim=None)
+            entry = adjustments.Adjustment(cast.director, initiative, version, "")
+            adjustments.settle_initiative(cast.session, entry, claim=None)
 
 
 def _mark_yearly_duties(cast: Cast, today: date) -> None:
@@ -75,4 +75,4 @@ def _notify_decisions(cast: Cast) -> None:
     meeting = cast.session.scalars(select(Meeting).filter_by(state=MeetingState.DRAFTING)).one()
     for matter in list_waiting_matters(cast.session, body_id=meeting.body_id, day=meeting.held_on):
         if matter.reason is WaitingReason.NOTIFICATION:
-            waiting.take_up_matter(**cast.on(meeting), waiting_id=matter.id)
+            waiting_matters.take_up_matter(**cast.on(meeting), waiting_id=matter.id)

@@ -11,14 +11,14 @@ from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import ITEMS, DemoMeeting
 from app.kernel.core import clock
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.agenda import list_waiting_matters
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.queries.items.agenda import list_waiting_matters
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import BallotFacts, DissentFacts, MotionFacts, PropositionFacts
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import Choice, MotionKind
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import deliberating
+from app.meetings.minutes.services.voting import deliberation
 
 _COMMISSIONED = {  # at which item, what, and the days until it is due
     -166: ("follow_up", "ta fram en gemensam mall för uppföljning av insatserna", 120),
@@ -49,7 +49,7 @@ def take_up_waiting(cast: Cast, meeting: Meeting) -> None:
         text = "Uppdraget är utfört. Kansliet redovisar resultatet vid sammanträdet."
         assignments.report_commission(**cast.office, commission_id=commission_id, text=text, reported_on=clock.today())
     for matter in list_waiting_matters(cast.session, body_id=meeting.body_id, day=meeting.held_on):
-        waiting.take_up_matter(**cast.on(meeting), waiting_id=matter.id)
+        waiting_matters.take_up_matter(**cast.on(meeting), waiting_id=matter.id)
 
 
 def get_item_paragraph(cast: Cast, meeting: Meeting, item_key: str) -> Paragraph:
@@ -66,14 +66,14 @@ def _play_vote(cast: Cast, meeting: Meeting) -> None:
     paragraph_args: dict[str, Any] = {**cast.on(meeting), "paragraph_id": paragraph.id}
     approval = MotionFacts(0, MotionKind.APPROVAL, (karin,))
     rejection = MotionFacts(0, MotionKind.REJECTION, (goran,))
-    deliberating.save_motion(motion=approval, **paragraph_args)
-    against = deliberating.save_motion(motion=rejection, **paragraph_args)
+    deliberation.save_motion(motion=approval, **paragraph_args)
+    against = deliberation.save_motion(motion=rejection, **paragraph_args)
     proposition = PropositionFacts(0, winner=PROPOSAL, loser=REJECTION)
-    deliberating.save_proposition(proposition=proposition, **paragraph_args)
+    deliberation.save_proposition(proposition=proposition, **paragraph_args)
     yes, no = Choice.YES, Choice.NO
     votes = ((ingrid, yes), (osten, Choice.ABSTAINS), (karin, yes), (goran, no), (anneli, yes))
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
-    deliberating.save_ballot(ballot=ballot, **paragraph_args)
+    deliberation.save_ballot(ballot=ballot, **paragraph_args)
     reason = "Medlen gör större nytta i de insatser som redan pågår."
     dissent = DissentFacts(0, goran, against.id, reason)
-    deliberating.save_dissent(dissent=dissent, **paragraph_args)
+    deliberation.save_dissent(dissent=dissent, **paragraph_args)

@@ -9,16 +9,16 @@ from app.devtools.demo import frozen_on
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import ITEMS
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import spread_over_lines
 from app.funding.payments.models import PaymentRequest
-from app.funding.payments.services import requesting
-from app.funding.payments.services.reviewing import confirm_as_shown
+from app.funding.payments.services import requests
+from app.funding.payments.services.confirmations import confirm_as_shown
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
-from app.kernel.text.table_writer import Ore, to_csv
+from app.kernel.text.spreadsheets.table_writer import Ore, to_csv
 
 
 def play_payments(cast: Cast, today: date) -> None:
@@ -41,10 +41,10 @@ def pay_request(cast: Cast, initiative: Initiative, ore: int, period: str, reque
     with frozen_on(requested_on):
         row = create_checked_request(session, clerk, initiative, ore, period)
         review = confirm_as_shown(session, row)
-        requesting.approve_request(**cast.office, row=row, version=row.version_id, review=review)
-        payment_list = requesting.create_payment_list(session, actor=clerk)
+        requests.approve_request(**cast.office, row=row, version=row.version_id, review=review)
+        payment_list = requests.create_payment_list(session, actor=clerk)
     with frozen_on(requested_on + timedelta(days=3)):
-        requesting.mark_list_paid(session, actor=clerk, listed=payment_list, day=clock.today())
+        requests.mark_list_paid(session, actor=clerk, listed=payment_list, day=clock.today())
 
 
 def create_checked_request(
@@ -55,7 +55,7 @@ def create_checked_request(
     payee = queries.load_payee(session, initiative)
     kind, _, giro = payee.giros[0].partition(" ")
     book = to_csv(("Kostnad", "Belopp"), [(str(key), Ore(line_ore)) for key, line_ore in amounts.items()])
-    row = requesting.save_request(
+    row = requests.save_request(
         session,
         actor=clerk,
         initiative=initiative,
@@ -63,7 +63,7 @@ def create_checked_request(
         content_entered=RequestContent(amounts, f"Kostnader för {period}.", kind, giro, payee.signatory),
         uploads=[("Kostnader.csv", book)],
     )
-    requesting.submit_request(session, actor=clerk, row=row, version=row.version_id)
+    requests.submit_request(session, actor=clerk, row=row, version=row.version_id)
     review = confirm_as_shown(session, row)
-    requesting.mark_request_checked(session, actor=clerk, row=row, version=row.version_id, review=review)
+    requests.mark_request_checked(session, actor=clerk, row=row, version=row.version_id, review=review)
     return row

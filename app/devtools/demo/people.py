@@ -22,7 +22,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.queries import writing
+from app.meetings.minutes.queries import draft_rows
 
 NAME = "Samordningsförbundet Skellefteälven"
 FIRST_TERM, TERM_YEARS = 2015, 4
@@ -75,7 +75,7 @@ class Cast:
 
     def attendance(self, meeting: Meeting) -> dict[str, int]:
         """Map each person's key to their attendance row id in a meeting."""
-        rows = {row.person_id: row.id for row in writing.list_attendances(self.session, meeting.id)}
+        rows = {row.person_id: row.id for row in draft_rows.list_attendances(self.session, meeting.id)}
         return {key: rows[person.id] for key, person in self.people.items() if person.id in rows}
 
 

@@ -25,15 +25,21 @@ from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.services import agenda, annexes, summoning
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import MinutesVersion, Paragraph
-from app.meetings.minutes.services import Proof, duties, freezing, session, writing
-from app.meetings.minutes.services.attendance import set_distance
-from app.meetings.minutes.services.decisions import list_typed_clauses
-from app.meetings.minutes.services.rulings import confirm_text
+from app.meetings.minutes.services import Proof
+from app.meetings.minutes.services.attendance.roll_call import set_distance
+from app.meetings.minutes.services.decision.decision_clauses import list_typed_clauses
+from app.meetings.minutes.services.decision.rulings import confirm_text
+from app.meetings.minutes.services.lifecycle import open_and_close
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.signatures import officers
 from app.meetings.signing import services as signing
 
 _S = MeetingState
@@ -68,7 +74,7 @@ class Player:
             meeting = self.plan(day, demo)
         if demo.upto is _S.CANCELLED:
             reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
-            summoning.cancel_meeting(**self.cast.on(meeting), reason=reason)
+            send_summons.cancel_meeting(**self.cast.on(meeting), reason=reason)
             return
         is_signed = _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED)
         signed_on = office_day(day + timedelta(days=demo.signed_after)) if is_signed else None
@@ -143,7 +149,7 @@ class Player:
             clauses=item.proposal,
             case_id=self._open_case(item),
         )
-        annexes.add_annex(
+        annex_files.add_annex(
             **self.cast.on(meeting),
             item_id=added.id,
             filename=f"{item.heading.replace(' ', '-').replace(',', '').lower()}.pdf",
@@ -172,7 +178,7 @@ class Player:
 
     def summon(self, meeting: Meeting) -> None:
         """Send the summons; its mails count as sent, for the addresses are invented."""
-        summoning.send_summons(**self.cast.on(meeting), after_version=0, late_accepted=True)
+        send_summons.send_summons(**self.cast.on(meeting), after_version=0, late_accepted=True)
         self.mark_emails_sent()
 
     def mark_emails_sent(self) -> None:
@@ -183,14 +189,14 @@ class Player:
 
     def open(self, meeting: Meeting, signed_on: date | None = None) -> None:
         """Open the meeting, and appoint its chair, secretary and attester. ``signed_on`` is the day they will sign."""
-        session.open_meeting(**self.cast.on(meeting))
+        open_and_close.open_meeting(**self.cast.on(meeting))
         attestation_on = signed_on or office_day(meeting.held_on + timedelta(days=7), later=True)
         attestation_time = time(11)
         if meeting.held_on == self.today and not self.is_detailed:  # a visitor signs at once
             attestation_on = self.today
             attestation_time = ENDS
         rows = self.cast.attendance(meeting)
-        duties.set_duties(
+        officers.set_duties(
             **self.cast.on(meeting),
             chair_id=rows["ingrid"],
             secretary_id=rows["helena"],
@@ -217,7 +223,7 @@ class Player:
             for row in minutes_queries.list_paragraphs(self.session, meeting.id):
                 if row.heading in CLOSING_TEXTS:
                     self._confirm(meeting, row, CLOSING_TEXTS[row.heading])
-        session.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
+        open_and_close.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def decide_as_proposed(
         self, meeting: Meeting, sent: Mapping[str, str] | None = None, backgrounds: Mapping[str, str] | None = None
@@ -228,7 +234,7 @@ class Player:
             self._confirm(meeting, row, background, (sent or {}).get(row.heading, ""))
 
     def _confirm(self, meeting: Meeting, row: Paragraph, background: str, dispatch_to: str = "") -> None:
-        writing.save_paragraph(
+        paragraph_edits.save_paragraph(
             **self.cast.on(meeting),
             paragraph_id=row.id,
             version=row.version_id,
@@ -242,7 +248,7 @@ class Player:
 
     def freeze(self, meeting: Meeting) -> None:
         """Freeze the minutes."""
-        freezing.freeze_minutes(**self.cast.on(meeting))
+        minutes_lock.freeze_minutes(**self.cast.on(meeting))
 
     def version(self, meeting: Meeting) -> MinutesVersion:
         """Return the frozen minutes."""

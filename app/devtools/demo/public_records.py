@@ -13,7 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.days import working_day_on_or_before
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
-from app.records.record_requests.services import answering
+from app.records.record_requests.services import answers
 from app.records.retention import services as retention
 from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import Disposable
@@ -41,4 +41,4 @@ def play_public_records(session: Session, office: Actor, today: date) -> None:
             provision=PROVISION_EXAMPLE,
             message="Deltagarnas namn är maskade i fakturorna.",
         )
-        answering.answer_request(session, actor=office, request_id=request.id, answer=answer)
+        answers.answer_request(session, actor=office, request_id=request.id, answer=answer)

@@ -12,9 +12,10 @@ from app.kernel.core.actor import Actor
 from app.reporting.indicators import services as results
 from app.reporting.indicators.domain.entries import FigureEntry, Source, fingerprint
 from app.reporting.surveys import domain, services
-from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue, counting, wording
+from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue, wording
+from app.reporting.surveys.domain import counts as count_rules
 from app.reporting.surveys.models import SurveyInvitation
-from app.reporting.surveys.services import answering, designing
+from app.reporting.surveys.services import answers, questionnaire
 
 # Group and part; then for each year how many were asked, and how many answered by gender.
 _LINKS: dict[tuple[str, str], dict[int, tuple[int, tuple[int, ...]]]] = {
@@ -48,14 +49,14 @@ def _load_english_texts() -> dict[str, str]:
     return texts
 
 
-def invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
+def invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> count_rules.Counts:
     """Invent answer counts for a survey link, seeded so that every load gives the same."""
     rng = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]
     questions = domain.filter_group_questions(group.key, link.survey.questions)
-    counts = counting.build_zero_counts(group, questions)
+    counts = count_rules.build_zero_counts(group, questions)
     for rows, number in zip(counts.values(), sheets, strict=True):
-        rows[counting.SHEETS] = [number]
+        rows[count_rules.SHEETS] = [number]
         for question in questions:
             width = len(question.answers)
             for answer in rng.choices(range(width), _WEIGHTS[width], k=number):
@@ -81,7 +82,7 @@ def _play_past_survey(session: Session, actor: Actor, year: int) -> None:
     with frozen_on(date(year, 11, 6)):
         for link in list(survey.invitations):
             counts = invent_counts(link, _LINKS[link.group, link.name][year][1])
-            answering.add_bundle(session, actor=actor, link=link, counts=counts)
+            answers.add_bundle(session, actor=actor, link=link, counts=counts)
         for event in (SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
             services.transition_survey(session, actor=actor, survey=survey, event=event)
 
@@ -90,16 +91,16 @@ def play_surveys(session: Session, actor: Actor, today: date) -> None:
     """Create the demo surveys; the open one has typed-in answers and an English version."""
     for year in YEARS:
         _play_past_survey(session, actor, year)
-    survey = designing.create_standard_survey(
+    survey = questionnaire.create_standard_survey(
         session, actor=actor, year=today.year, title=f"Årets enkät {today.year}", national=True
     )
     survey.intro, survey.last_day = _INTRO, today + timedelta(days=45)
     survey.translations = {"en": _load_english_texts()}
-    designing.save_question(session, actor=actor, survey=survey, question=_OWN_QUESTION, version=0)
+    questionnaire.save_question(session, actor=actor, survey=survey, question=_OWN_QUESTION, version=0)
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     link = survey.invitations[0]
     services.set_asked(session, actor=actor, link=link, asked=34)
-    answering.add_bundle(session, actor=actor, link=link, counts=invent_counts(link, (11, 10, 1)))
+    answers.add_bundle(session, actor=actor, link=link, counts=invent_counts(link, (11, 10, 1)))
 
 
 def _build_figure_entry(key: str, everybody: int, women: int | None = None, men: int | None = None) -> FigureEntry:

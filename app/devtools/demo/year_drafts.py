@@ -11,7 +11,7 @@ from app.kernel.database import memo
 from app.reporting.annual_report import services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import writing
+from app.reporting.annual_report.services import drafts
 
 _SEED = read_seed("year-documents")
 
@@ -22,18 +22,18 @@ def play_drafts(session: Session, office: Actor, today: date) -> None:
     if last_day < today:
         _write_interim(session, office, last_day)
     following_goals.begin_goal_year(session, office, today.year + 1)
-    plan = writing.create_document(session, actor=office, kind=PaperKind.PLAN, year=today.year + 1)
+    plan = drafts.create_document(session, actor=office, kind=PaperKind.PLAN, year=today.year + 1)
     write_sections(session, office, plan, _SEED["plan"])
     answer_disclosures(session, office, plan)
 
 
 def _write_interim(session: Session, office: Actor, last_day: date) -> None:
-    interim = writing.create_document(session, actor=office, kind=PaperKind.INTERIM, year=last_day.year)
+    interim = drafts.create_document(session, actor=office, kind=PaperKind.INTERIM, year=last_day.year)
     if interim.until and interim.until > last_day:
         if earlier_years.are_seed_years_past():  # else last year is only a comparison column
             bookkeeping.import_part_year(session, office, last_day.replace(year=last_day.year - 1))
         bookkeeping.import_part_year(session, office, last_day)
-        writing.choose_period(session, actor=office, document_id=interim.id, until=str(last_day))
+        drafts.choose_period(session, actor=office, document_id=interim.id, until=str(last_day))
     write_sections(session, office, interim, _SEED["interim"])
     answer_disclosures(session, office, interim)
 
@@ -42,7 +42,7 @@ def write_sections(session: Session, office: Actor, document: YearDocument, text
     with memo.memoizing(session):  # each save reads all figures, which no text changes
         for section in document.sections:
             if text := texts.get(section.key):
-                writing.save_section(
+                drafts.save_section(
                     session,
                     actor=office,
                     document_id=document.id,
@@ -56,4 +56,4 @@ def write_sections(session: Session, office: Actor, document: YearDocument, text
 def answer_disclosures(session: Session, office: Actor, document: YearDocument) -> None:
     for disclosure in services.build_draft(session, document, annexes=False).disclosures:
         text = _SEED["disclosures"][disclosure.key]
-        writing.explain_check(session, actor=office, document_id=document.id, key=disclosure.key, text=text)
+        drafts.explain_check(session, actor=office, document_id=document.id, key=disclosure.key, text=text)

@@ -12,7 +12,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.documents.confirmations.models import NoteConfirmation
-from app.kernel.text.notes import Confirmed, Note, digest_value
+from app.kernel.text.margin_notes import Confirmed, Note, digest_value
 
 
 def map_with_answers(session: Session, notes_by_subject: Mapping[str, Sequence[Note]]) -> dict[str, list[Note]]:

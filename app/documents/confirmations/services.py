@@ -12,7 +12,7 @@ from app.documents.confirmations.models import NoteConfirmation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.text.notes import digest_value
+from app.kernel.text.margin_notes import digest_value
 
 
 def confirm(session: Session, *, actor: Actor, subject: str, key: str, value: str) -> None:

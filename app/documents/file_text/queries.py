@@ -16,13 +16,14 @@ from app.documents.pdf.characters import read_page
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
 from app.documents.pdf.page_images import open_pdf
 from app.documents.pdf.scans import is_picture, is_scan
-from app.kernel.text import emails, word_reader
+from app.kernel.text import emails
 from app.kernel.text.charsets import decode_text
 from app.kernel.text.office_archive import open_archive
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
-from app.kernel.text.table_reader import read_sheets
-from app.kernel.text.word_reader import PAGE_MARK
+from app.kernel.text.spreadsheets.table_reader import read_sheets
+from app.kernel.text.word import word_reader
+from app.kernel.text.word.word_reader import PAGE_MARK
 
 MAX_PAGES, MAX_SCANNED_PAGES, MAX_CHARACTERS = 1000, 300, 2_000_000
 _MAX_XML_SIZE = 50 * 1024 * 1024  # bytes, unpacked

@@ -16,10 +16,10 @@ from lxml import etree
 
 from app.kernel.core.errors import DomainError
 from app.kernel.core.read_ahead import reusable
-from app.kernel.text import table_reader
 from app.kernel.text.charsets import detect_encoding
 from app.kernel.text.old_office import DOC, PPT, XLS, sniff_compound_file
 from app.kernel.text.safe_xml import parse_untrusted_xml
+from app.kernel.text.spreadsheets import table_reader
 from app.kernel.text.swedish import capfirst
 
 MAX_UPLOAD_SIZE = 25 * 1024 * 1024  # bytes

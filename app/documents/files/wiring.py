@@ -11,8 +11,8 @@ from app.kernel.database import audit_chain, storage
 from app.kernel.health import conditions
 from app.kernel.jobs import worker
 from app.kernel.mail import outbox
-from app.kernel.text.rich_text import has_own_blocks
-from app.kernel.text.stored_text import unpack_texts
+from app.kernel.text.rich.rich_text import has_own_blocks
+from app.kernel.text.rich.stored_text import unpack_texts
 
 
 def init_app(app: Flask) -> None:

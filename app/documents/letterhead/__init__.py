@@ -25,7 +25,7 @@ from docx.shared import Emu
 from lxml import etree
 
 from app.documents.letterhead import page_layout, text_boxes, uploads, wordxml
-from app.documents.letterhead.cleaning import CONTACT_DETAILS, find_references, has_visible_content
+from app.documents.letterhead.cleanup import CONTACT_DETAILS, find_references, has_visible_content
 from app.documents.letterhead.page_layout import Page, has_logotype
 from app.documents.letterhead.styles import (
     Styles,

@@ -16,7 +16,7 @@ from docx.opc.part import Part
 from docx.oxml.exceptions import XmlchemyError
 
 from app.documents.word.ooxml import MAX_UNPACKED_SIZE, Element, find, parse_part, qname, remove
-from app.kernel.text.table_reader import OLE_MAGIC
+from app.kernel.text.spreadsheets.table_reader import OLE_MAGIC
 
 _CONTENT_TYPES = "[Content_Types].xml"
 _DOTX = CT.WML_DOCUMENT_MAIN.replace("document.main", "template.main").encode()

@@ -7,7 +7,7 @@ from docx.document import Document as WordDocument
 from docx.opc.part import XmlPart
 
 from app.documents.word.ooxml import NAMESPACES, Element, find, parse_part, qname
-from app.kernel.text.word_runs import read_typed_paragraph
+from app.kernel.text.word.word_runs import read_typed_paragraph
 
 _XMLNS = " ".join(f'xmlns:{prefix}="{uri}"' for prefix, uri in NAMESPACES.items())
 EMU_PER_TWIP = 635  # a twip is a twentieth of a point, the unit of page measurements

@@ -23,7 +23,7 @@ from app.documents.pdf.libreoffice import ConversionError, find_missing_characte
 from app.documents.pdf.word_text import UNREADABLE, find_main_part
 from app.kernel.text.office_archive import copy_archive
 from app.kernel.text.safe_xml import parse_untrusted_xml
-from app.kernel.text.word_runs import read_typed_paragraph
+from app.kernel.text.word.word_runs import read_typed_paragraph
 
 if TYPE_CHECKING:
     import pikepdf

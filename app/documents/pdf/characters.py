@@ -13,10 +13,10 @@ from typing import Any, NamedTuple
 
 from pypdfium2 import raw
 
-from app.documents.pdf.covered import WORD, find_unseen_characters, read_characters
+from app.documents.pdf.hidden_words import WORD, find_unseen_characters, read_characters
 from app.documents.pdf.strikes import find_struck_characters
 from app.kernel.text.contrast import COVERED_MARK, join_marks
-from app.kernel.text.word_reader import set_apart
+from app.kernel.text.word.word_reader import set_apart
 
 _MIN_RISE, _MIN_DROP = 0.15, 0.05  # of the font's size; a lowered character is also smaller
 _SMALLER = 0.8  # of the font's size too

@@ -19,7 +19,7 @@ from flask import has_request_context
 from app.config import ROOT
 from app.documents.pdf import sandbox
 from app.documents.pdf.completeness import find_missing_text
-from app.documents.pdf.loosening import iter_loosened_copies
+from app.documents.pdf.layout_fallbacks import iter_loosened_copies
 from app.documents.pdf.sections import put_headers_first
 from app.documents.pdf.sheet_fitting import fit_sheets
 from app.documents.pdf.spans import join_spans

@@ -1,7 +1,7 @@
 """Decide whether an Office file may have covered text, such as a name under a black box.
 
 The file itself does not say which words lie under a shape, since that depends on the page layout. This cheap check
-looks for shapes and suspect colours, so that only such files are converted to PDF and examined by ``covered``.
+looks for shapes and suspect colours, so that only such files are converted to PDF and examined by ``hidden_words``.
 """
 
 import re
@@ -10,7 +10,7 @@ from lxml import etree
 
 from app.kernel.text.contrast import BLACK, is_illegible, parse_brightness
 from app.kernel.text.office_archive import open_archive, parse_part
-from app.kernel.text.word_styles import W
+from app.kernel.text.word.word_styles import W
 
 
 def may_cover_text(content: bytes) -> bool:

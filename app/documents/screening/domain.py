@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from app.documents.files.domain import CURRENT_FORMATS
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
 
 MAX_BYTES_AT_ONCE = 2_000_000  # of all the files that one page has to scan
 PICTURE_ROW = (SensitiveKind.UNREAD, "", "bild")  # the result for every picture

@@ -10,7 +10,7 @@ from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.erasure_log import ERASED_TEXT
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveKind
 
 
 class FindingApproval(Base):

@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 

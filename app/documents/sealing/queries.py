@@ -10,7 +10,7 @@ from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 class FinishedPdf(NamedTuple):

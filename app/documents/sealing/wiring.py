@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.documents.sealing import cli, domain, routes, services
-from app.documents.sealing.services import mailing
+from app.documents.sealing.services import email_pdfs
 from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
@@ -17,8 +17,8 @@ def init_app(app: Flask) -> None:
     app.cli.add_command(cli.commands)
     worker.awaited_jobs.subscribe(make_awaited_pdf)
     worker.long_jobs.subscribe(make_backlog_pdf)
-    pdfs.offers.provide(mailing.find_offer)
-    pdfs.pdf_wanted.subscribe(mailing.order_pdf)
+    pdfs.offers.provide(email_pdfs.find_offer)
+    pdfs.pdf_wanted.subscribe(email_pdfs.order_pdf)
     todo.tasks.subscribe(routes.sealing_tasks)
     audit_chain.verifications.subscribe(services.verify_pdfs)
     conditions.health_checks.subscribe(services.check_health)

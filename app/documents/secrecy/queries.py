@@ -16,7 +16,7 @@ from app.documents.secrecy.models import KeptMark
 from app.documents.secret_text.domain.words import iter_strings
 from app.documents.secret_text.queries.files import list_marked_files, printed_marks
 from app.kernel.database import secrecy
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, compile_names, secrecy_findings
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind, compile_names, secrecy_findings
 
 
 def list_reports_naming(session: Session, names: Collection[str]) -> set[int]:

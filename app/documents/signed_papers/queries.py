@@ -14,7 +14,7 @@ from app.documents.signed_papers.domain import Outcome, describe_outcome
 from app.documents.signed_papers.models import PaperCheck, PaperRecheck
 from app.kernel.core.state_machine import JobState
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def describe_scans(session: Session, scan_ids: Collection[int]) -> dict[int, str]:

@@ -24,7 +24,7 @@ from app.kernel.text.clauses import (
     put_att_first,
 )
 from app.kernel.text.cleaning import remove_unprintable
-from app.kernel.text.rich_text import format_label
+from app.kernel.text.rich.rich_text import format_label
 
 INSTRUCTION = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 

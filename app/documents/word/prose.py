@@ -1,4 +1,4 @@
-"""Render the blocks of running text (see ``kernel.text.notation``) as HTML or Word XML."""
+"""Render the blocks of running text (see ``kernel.text.rich.notation``) as HTML or Word XML."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -12,9 +12,9 @@ from markupsafe import Markup, escape
 from app.documents.word.vocabulary import TEXT_TAG, RenderState, Value
 from app.documents.word.vocabulary import escape as xml_escape
 from app.kernel.text.cleaning import remove_unprintable
-from app.kernel.text.editor_tree import find_line_breaks, get_kind
-from app.kernel.text.notation import YEAR, Notation, is_amount, is_valid_link, normalize_link, parse_notation
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.editor_tree import find_line_breaks, get_kind
+from app.kernel.text.rich.notation import YEAR, Notation, is_amount, is_valid_link, normalize_link, parse_notation
+from app.kernel.text.rich.rich_text import RichText
 
 _BARE_LINK = re.compile(
     r"(?P<web>(?:https?://|www\.)[^\s<>\"”]*[^\s<>\"”.,;:!?)\]’'])"

@@ -8,10 +8,10 @@ from dataclasses import replace
 from app.documents.word.ooxml import Element
 from app.kernel.text.cleaning import clean_line, clean_text
 from app.kernel.text.office_archive import parse_part
-from app.kernel.text.word_lines import Remark
-from app.kernel.text.word_reader import mark_raised
-from app.kernel.text.word_runs import iter_runs, name_pictures, read_run
-from app.kernel.text.word_styles import W
+from app.kernel.text.word.word_lines import Remark
+from app.kernel.text.word.word_reader import mark_raised
+from app.kernel.text.word.word_runs import iter_runs, name_pictures, read_run
+from app.kernel.text.word.word_styles import W
 
 _W14 = "{http://schemas.microsoft.com/office/word/2010/wordml}"
 _W15 = "{http://schemas.microsoft.com/office/word/2012/wordml}"

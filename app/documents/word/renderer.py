@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from lxml import etree
 
-from app.documents.word import charts, compiler, marks, ooxml, paging, pictures
+from app.documents.word import charts, compiler, marks, ooxml, page_sections, pictures
 from app.documents.word.compiler import Numbering, Step
 from app.documents.word.preprocessor import Preprocessor
 from app.documents.word.signature_lines import remove_signature_lines
@@ -64,7 +64,7 @@ def render(
         has_lists=bool(compiled.parts.names_by_type("numbering+xml")),
     )
     changed: dict[str, bytes] = {}
-    running_heads: dict[str, paging.RunningHead] = {}
+    running_heads: dict[str, page_sections.RunningHead] = {}
     for name, steps in compiled.programs.items():
         rels_name = ooxml.rels_part_name(name)
         rels_xml = compiled.parts.blobs.get(rels_name)
@@ -72,7 +72,7 @@ def render(
         state.out = []
         state.paragraph_spans = []
         compiler.run_steps(steps, state)
-        running_heads |= paging.break_pages(state)
+        running_heads |= page_sections.break_pages(state)
         changed[name] = fit_tables("".join(state.out).encode(), compiled.look, state.printed_tables)
         if mark and name in compiled.margins:
             changed[name] = marks.fill_placeholder(changed[name], mark)
@@ -84,7 +84,7 @@ def render(
     parts = charts.add_chart_parts(compiled.parts.with_blobs(changed), state.charts)
     if read_picture:
         parts = pictures.add_picture_parts(parts, state.images, read_picture)
-    parts = paging.add_header_parts(parts, running_heads)
+    parts = page_sections.add_header_parts(parts, running_heads)
     content = ooxml.build_docx(parts, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(state.gaps))
 

@@ -15,7 +15,7 @@ from app.documents.word import ooxml, preprocessor
 from app.documents.word.ooxml import Element, NotWordError, Parts, Properties, Token, qname
 from app.documents.word.renderer import render
 from app.documents.word.vocabulary import Flag, Rows, Text, Value, Vocabulary
-from app.kernel.text.word_runs import read_typed_paragraph
+from app.kernel.text.word.word_runs import read_typed_paragraph
 
 SIGNING_MARKS = ("Justering (sign)", "Utdragsbestyrkande")
 _SINGLE_BRACES = re.compile(r"\{\s*([#?^/]?\w[\w.]*)\s*\}")

@@ -16,7 +16,7 @@ from app.funding.ledger.domain.activities import Activity, build_project_activit
 from app.funding.ledger.queries import add_activity_columns, build_initiative_activity, read_grants, to_activity
 from app.kernel.core.lazy import LazyMapping
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 _YEARS_OF_LATE_BILLS = 2
 

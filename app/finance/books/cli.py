@@ -10,11 +10,11 @@ from flask.cli import AppGroup
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books import documents
 from app.finance.books.domain import CHART_LABELS, charts, checks, outcome
+from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile
 from app.finance.books.domain.lines import all_lines
-from app.finance.books.domain.parsed import Balances, ParsedFile
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, to_kronor
-from app.kernel.text import unread
+from app.kernel.text import skipped_content
 
 commands = AppGroup("books", help="Inspect bookkeeping files.")
 
@@ -33,7 +33,7 @@ def read(file: IO[bytes], *, as_json: bool) -> None:
     else:
         click.echo("\n".join(_format_text_report(parsed)))
     for text in parsed.unread:
-        click.echo(f"Varning. {unread.HEADING}: {text}", err=True)
+        click.echo(f"Varning. {skipped_content.HEADING}: {text}", err=True)
 
 
 def _suggest_placements(parsed: ParsedFile, accounts: Balances) -> dict[str, outcome.LinePlacement]:

@@ -5,10 +5,11 @@ from dataclasses import replace
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books.domain import balance_list, checks, sie
-from app.finance.books.domain.parsed import ParsedFile
+from app.finance.books.domain.bookkeeping_file import ParsedFile
 from app.kernel.core.errors import DomainError
-from app.kernel.text import cleaning, sensitive, table_reader
+from app.kernel.text import cleaning, sensitive_content
 from app.kernel.text.parsing import ParseError
+from app.kernel.text.spreadsheets import table_reader
 
 _WEB_PAGE = re.compile(rb"<!doctype html|<html", re.IGNORECASE)
 _SIE_5 = re.compile(rb"<Sie(?:Entry)?\b")
@@ -56,10 +57,12 @@ def _parse_balance_list(content: bytes) -> ParsedFile:
     parsed.remarks += [text for sheet in sheets for text in sheet.cautions]
     parsed.unread += [text for sheet in sheets for text in sheet.unread]
     for texts in (parsed.remarks, parsed.unread, parsed.passed_over, parsed.headings):
-        texts[:] = map(sensitive.mask_personal_numbers, texts)
+        texts[:] = map(sensitive_content.mask_personal_numbers, texts)
     return parsed
 
 
 def _clean_name(text: str) -> str:
     """Shorten a name to one line and mask any personnummer in it (rule GDPR)."""
-    return sensitive.mask_personal_numbers(cleaning.clean_line(_CONTROL_CHARACTERS.sub(" ", text[:_MAX_NAME_LENGTH])))
+    return sensitive_content.mask_personal_numbers(
+        cleaning.clean_line(_CONTROL_CHARACTERS.sub(" ", text[:_MAX_NAME_LENGTH]))
+    )

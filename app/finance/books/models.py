@@ -8,9 +8,9 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, LargeBina
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
+from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection
 from app.finance.books.domain.outcome import format_period
-from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays

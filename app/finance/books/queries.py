@@ -21,6 +21,7 @@ from app.finance.activities.queries import (
     read_activities,
 )
 from app.finance.books.domain import PENDING_STATES, BookState, charts, checks
+from app.finance.books.domain.bookkeeping_file import Balances
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
     BookLine,
@@ -30,13 +31,12 @@ from app.finance.books.domain.lines import (
     custom_line_key,
 )
 from app.finance.books.domain.outcome import BookMapping, BookOutcome, Contingencies, KeyFigures, LinePlacement
-from app.finance.books.domain.parsed import Balances
 from app.finance.books.domain.suggestions import suggest_placement
 from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def load_lines(session: Session) -> dict[str, BookLine]:

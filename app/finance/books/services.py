@@ -16,8 +16,8 @@ from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
+from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key
-from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
 from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
@@ -27,7 +27,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log, counters, editing
+from app.kernel.database import audit_log, counters, edit_conflicts
 from app.kernel.text.cleaning import normalize_name
 from app.kernel.text.swedish import join_words, pluralize
 
@@ -372,13 +372,15 @@ def save_key_figures(
         (name, KEY_FIGURE_LABELS[name], _format_key_figure(name, figure), _format_key_figure(name, getattr(row, name)))
         for name, figure in figures.items()
     ]
-    if changes := editing.save(session, row, figures, version=version, texts=texts):
+    if changes := edit_conflicts.save(session, row, figures, version=version, texts=texts):
         replaced = [(label, old) for label, old in changes["replaced"] if old]
         _record_audit(session, actor, row, "typed", f"registrerade nyckeltal för {year}", replaced=replaced)
 
 
 def _format_key_figure(name: str, figure: int | None) -> str:
-    return editing.format_value(figure) if figure is None or name == "staff" else format_kronor(figure, unit=False)
+    return (
+        edit_conflicts.format_value(figure) if figure is None or name == "staff" else format_kronor(figure, unit=False)
+    )
 
 
 def save_contingencies(
@@ -394,7 +396,7 @@ def save_contingencies(
         (name, label, _format_key_figure(name, values[name]), _format_key_figure(name, getattr(record, name)))
         for name, label in outcome.CONTINGENCY_LABELS.items()
     ]
-    if changes := editing.save(session, record, values, version=version, texts=texts):
+    if changes := edit_conflicts.save(session, record, values, version=version, texts=texts):
         replaced = [(label, old) for label, old in changes["replaced"] if old]
         message = f"registrerade panter och ansvarsförbindelser den {day}"
         _record_audit(session, actor, record, "contingencies", message, replaced=replaced)

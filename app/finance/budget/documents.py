@@ -8,8 +8,8 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.finance.budget import queries
+from app.finance.budget.domain.contribution_shares import MemberShare, Request
 from app.finance.budget.domain.plan import BudgetPlan
-from app.finance.budget.domain.sharing import MemberShare, Request
 from app.finance.budget.models import Budget, BudgetYear, ContributionYear
 from app.finance.ledger import queries as ledger_queries
 from app.finance.ledger.domain.outlook import OutlookColumn

@@ -8,9 +8,9 @@ from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.finance.books.domain.lines import BookLine
-from app.finance.budget.domain import SENTENCES, pasting, plan, sharing
-from app.finance.budget.domain.consulting import STANCE_LABELS, Answer, Stance
-from app.finance.budget.domain.sharing import BASIS_LABELS, Basis, Member, MemberShare, Request
+from app.finance.budget.domain import SENTENCES, contribution_shares, pasted_budget, plan
+from app.finance.budget.domain.consultation import STANCE_LABELS, Answer, Stance
+from app.finance.budget.domain.contribution_shares import BASIS_LABELS, Basis, Member, MemberShare, Request
 from app.funding.ledger.domain.activities import label_activities
 from app.funding.payments.domain import GIROS
 from app.kernel.core import clock, money
@@ -91,12 +91,12 @@ class BudgetForm(EditForm):
                 reserved += [item.name] * self[f"{prefix}-own"].data
         return {"amounts": amounts, "reserved": reserved, "comment": self.comment.data or ""}
 
-    def merge_pasted(self, formdata: MultiDict[str, str], pasted: pasting.PastedTable) -> Any:
+    def merge_pasted(self, formdata: MultiDict[str, str], pasted: pasted_budget.PastedTable) -> Any:
         """Merge pasted rows into the form data, first clearing it if ``whole`` is set.
 
         Unknown names become new rows, and so does each row with a name that several have.
         """
-        merged, items_by_name = (MultiDict(formdata), pasting.map_items_by_name(self.items, self.lines))
+        merged, items_by_name = (MultiDict(formdata), pasted_budget.map_items_by_name(self.items, self.lines))
         merged["pasted"] = ""
         year_offsets = {year_offset for pasted_row in pasted.rows for year_offset in pasted_row.amounts}
         merged["stated"] = str(pasted.result) if self.whole.data and pasted.result is not None else ""
@@ -106,10 +106,10 @@ class BudgetForm(EditForm):
         next_row_number = max((number + 1 for number in self.extra if merged.get(f"new-{number}-name")), default=0)
         ore_by_field: dict[str, int] = {}
         new_row_prefixes: dict[object, str] = {}
-        shared_names = pasting.find_shared_names(self.items, self.lines)
+        shared_names = pasted_budget.find_shared_names(self.items, self.lines)
         for position, row in enumerate(pasted.rows):
             item = None if row.odd else items_by_name.get(plan.fold_name(row.label))
-            guessed_item = pasting.guess_budget_item(row, self.items, self.lines)
+            guessed_item = pasted_budget.guess_budget_item(row, self.items, self.lines)
             row_key: object = (row.label, row.odd)
             if plan.fold_name(row.label) in shared_names:
                 item, guessed_item, row_key = None, None, position
@@ -251,7 +251,7 @@ class KeyForm(InlineConflictForm):
         for member in (candidate for candidate in self.members if self[f"key-{candidate.id}"].data):
             field = self[f"key-{member.id}"]
             try:
-                keys_by_member[member.id] = sharing.parse_key(field.data, Basis(self.basis.data))
+                keys_by_member[member.id] = contribution_shares.parse_key(field.data, Basis(self.basis.data))
             except parsing.ParseError as error:
                 field.errors = [f"{member.name}: {error}"]
         return keys_by_member

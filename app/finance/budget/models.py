@@ -10,9 +10,9 @@ from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
-from app.finance.budget.domain.consulting import Answer, Stance, choose_answer_tag
+from app.finance.budget.domain.consultation import Answer, Stance, choose_answer_tag
+from app.finance.budget.domain.contribution_shares import ENTRY_LABELS, Basis, EntryKind
 from app.finance.budget.domain.plan import STATE_TAGS, BudgetState
-from app.finance.budget.domain.sharing import ENTRY_LABELS, Basis, EntryKind
 from app.kernel.database import holds
 from app.kernel.database.append_only import DRIVERS, append_only, reject_when
 from app.kernel.database.db import Base, enum_check

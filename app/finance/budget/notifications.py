@@ -11,7 +11,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
 from app.kernel.mail.outbox import to_attachment
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

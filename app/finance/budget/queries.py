@@ -17,9 +17,10 @@ from app.finance.activities.queries import list_counted_project_ids, read_activi
 from app.finance.books import queries as books
 from app.finance.books.models import Book
 from app.finance.budget import models
-from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, analysis, consulting, sharing
+from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, analysis, contribution_shares
+from app.finance.budget.domain import consultation as consultation_rules
+from app.finance.budget.domain.contribution_shares import EntryKind, Member, MemberShare
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
-from app.finance.budget.domain.sharing import EntryKind, Member, MemberShare
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear, Consultation, Contribution, ContributionYear
 from app.funding.figures.domain.exhibits import Chapter, Table
 from app.funding.ledger.domain.activities import build_funded_activity
@@ -28,7 +29,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import queries as agenda_queries
 
@@ -240,7 +241,9 @@ def _sum_entries(entries: Sequence[Any]) -> dict[str, Any]:
     return {
         "received": sum(row.ore for row in active if row.kind is EntryKind.RECEIVED),
         "requests": tuple((row.due_on or row.dated, row.ore) for row in active if row.kind is EntryKind.REQUESTED),
-        "advance": sharing.compute_advance([(row.kind, row.ore, row.dated, not row.struck_on) for row in entries]),
+        "advance": contribution_shares.compute_advance(
+            [(row.kind, row.ore, row.dated, not row.struck_on) for row in entries]
+        ),
     }
 
 
@@ -297,7 +300,7 @@ def build_member_share(contribution_year: ContributionYear, contribution: Contri
     return MemberShare(
         member_id=member.id,
         name=member.name,
-        share=sharing.describe_share(member, contribution.key, contribution_year.basis, payers),
+        share=contribution_shares.describe_share(member, contribution.key, contribution_year.basis, payers),
         by_key=contribution.by_key_ore,
         decided=contribution.ore,
         line=member.line,
@@ -326,7 +329,7 @@ def sum_decided_by_line(session: Session, year: int) -> dict[str, int]:
 def build_contributions_table(session: Session, year: int) -> Table | None:
     """Return what each member is to pay, for a document."""
     shares = list_shares_for_year(session, year)
-    return sharing.build_contributions_table(year, shares, money=False) if shares else None
+    return contribution_shares.build_contributions_table(year, shares, money=False) if shares else None
 
 
 def map_invoice_addresses(session: Session) -> dict[int, str]:
@@ -381,7 +384,7 @@ def build_views_chapters(session: Session, year: int) -> list[Chapter]:
     if consultation is None:
         return []
     answers = [(member_view.member.name, member_view.answer) for member_view in consultation.views]
-    return consulting.build_annex_chapters(
+    return consultation_rules.build_annex_chapters(
         year, consultation.sent_on, answers, describe_changes_since_consultation(session, consultation)
     )
 
@@ -389,7 +392,7 @@ def build_views_chapters(session: Session, year: int) -> list[Chapter]:
 def describe_changes_since_consultation(session: Session, consultation: Consultation) -> str:
     """Return a notice if the budget changed after it was sent to the members, or ""."""
     current_plan = load_plan(session, session.get_one(Budget, consultation.budget_id))
-    return consulting.describe_budget_changes(load_consulted_plan(session, consultation), current_plan)
+    return consultation_rules.describe_budget_changes(load_consulted_plan(session, consultation), current_plan)
 
 
 def list_budgeted_project_ids(session: Session, first_year: int) -> list[int]:

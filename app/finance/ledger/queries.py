@@ -16,13 +16,13 @@ from app.finance.books.domain.lines import BookLine, StatementSection
 from app.finance.books.domain.outcome import BookOutcome, KeyFigures, find_purpose
 from app.finance.budget import queries as budget
 from app.finance.budget.domain.analysis import Equity
+from app.finance.budget.domain.contribution_shares import EntryKind
 from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan, is_contribution
-from app.finance.budget.domain.sharing import EntryKind
 from app.finance.ledger.domain import LedgerRow, budget_entries, find_possible_duplicates, group_rows, year_end
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart, drop_missing_equity
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
 from app.finance.ledger.domain.pace import Pace
-from app.finance.ledger.domain.standing import Standing, compute_equity_limit
+from app.finance.ledger.domain.year_summary import Standing, compute_equity_limit
 from app.funding.figures.domain.exhibits import Chart
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger import queries as funding
@@ -34,7 +34,7 @@ from app.funding.rulings.queries.frame import load_frame_year
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 _INTERIM_MONTH_DAY = (8, 31)  # the day whose forecast is judged, in a year that is not under way
 

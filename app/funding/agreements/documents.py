@@ -12,14 +12,14 @@ from app.association.organisation.queries.settings import get_charter
 from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments
-from app.funding.agreements.domain.undertaking import Undertaking
+from app.funding.agreements.domain.opening_sentences import Undertaking
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts, list_imported_report_days, map_imported_payments
 from app.funding.agreements.queries.annex import cite_application
 from app.funding.applications import queries
 from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain.budget import ApplicationBudget
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import (

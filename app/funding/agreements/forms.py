@@ -14,8 +14,8 @@ from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudge
 from app.funding.applications.forms import NumbersForm
 from app.kernel.core.money import format_kronor
 from app.kernel.http import forms
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
 from app.kernel.text.swedish import join_words
 
 

@@ -8,14 +8,14 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
 from app.funding.agreements.domain import AgreementState, SignedBy
-from app.funding.applications.domain.changes import Line
+from app.funding.applications.domain.grant_changes import Line
 from app.funding.applications.models import Application, unique_per_application
 from app.kernel.database import holds
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 
 
 class Agreement(Base):

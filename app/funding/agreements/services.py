@@ -31,7 +31,7 @@ from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import WriterPart, budget
-from app.funding.applications.domain.changes import Line, Topic
+from app.funding.applications.domain.grant_changes import Line, Topic
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.queries.doubts import require_no_doubt
@@ -41,8 +41,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
-from app.kernel.database import audit_log, db, editing
-from app.kernel.mail.templating import render_email
+from app.kernel.database import audit_log, db, edit_conflicts
+from app.kernel.mail.templates import render_email
 from app.meetings.minutes import queries as minutes
 
 if TYPE_CHECKING:
@@ -125,7 +125,7 @@ def save_agreement(session: Session, *, actor: Actor, application_id: int, versi
         signatory_chosen=terms.signatory_chosen or terms.our_signatory != stored.our_signatory,
     )
     fields = [("terms", "Övriga villkor", terms.terms, stored.terms)]
-    editing.ensure_current(session, agreement, version=version, fields=fields)
+    edit_conflicts.ensure_current(session, agreement, version=version, fields=fields)
     replace_terms(session, agreement, terms)
     services.record_audit(session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen")
     return agreement

@@ -23,19 +23,19 @@ from app.association.register.domain import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.applications import domain
-from app.funding.applications.domain import calls, changes, opinions, tailoring
+from app.funding.applications.domain import call_form, calls, grant_changes, opinions
 from app.funding.applications.domain.answers import read_signatory
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM
+from app.funding.applications.domain.group_amounts import Share
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
-from app.funding.applications.domain.shares import Share
 from app.kernel.core import clock
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 from app.kernel.text.swedish import format_day
 
 
@@ -77,9 +77,9 @@ class Call(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
-    def form(self) -> tailoring.TailoredForm:
+    def form(self) -> call_form.TailoredForm:
         """The form that applications begun now will get."""
-        return tailoring.deserialize_form(LATEST_FORM, self.own_form)
+        return call_form.deserialize_form(LATEST_FORM, self.own_form)
 
     def state_on(self, day: date) -> CallState:
         """Return the call's state on a date."""
@@ -201,12 +201,12 @@ class Application(Base):
         return [name for name in dict.fromkeys(names) if name and name != self.name]
 
     @property
-    def form(self) -> tailoring.TailoredForm:
+    def form(self) -> call_form.TailoredForm:
         """The tailored form whose questions this application answers."""
-        return tailoring.deserialize_form(self.form_version, self.own_form)
+        return call_form.deserialize_form(self.form_version, self.own_form)
 
     @property
-    def topic(self) -> changes.Topic | None:
+    def topic(self) -> grant_changes.Topic | None:
         """The topic of a short-form change; None for any other application."""
         change = self.form.change
         return change.topic if change else None
@@ -220,7 +220,7 @@ class Application(Base):
     @property
     def is_received_file(self) -> bool:
         """Whether a file that the office received is the application. The answers are then only the office's notes."""
-        return self.on_paper and self.form.start is tailoring.FormPreset.FILE
+        return self.on_paper and self.form.start is call_form.FormPreset.FILE
 
     @property
     def has_registered_facts(self) -> bool:
@@ -243,7 +243,7 @@ class Application(Base):
     def kind_words(self) -> str:
         """The Swedish label of the change's topic, or else of the application's kind."""
         return (
-            changes.get_topic_words(self.topic, adds_time=self.adds_time)
+            grant_changes.get_topic_words(self.topic, adds_time=self.adds_time)
             if self.topic
             else domain.KIND_WORDS[self.kind]
         )
@@ -282,12 +282,12 @@ class Application(Base):
     @property
     def title(self) -> str:
         """The name, with a change's topic added to distinguish it from the original."""
-        return changes.format_title(self.name, self.topic, adds_time=self.adds_time) or "Ansökan utan namn"
+        return grant_changes.format_title(self.name, self.topic, adds_time=self.adds_time) or "Ansökan utan namn"
 
     @property
     def about(self) -> str:
         """The Swedish heading for its subject, such as "Ansökan om förlängning"."""
-        return changes.format_subject(self.topic, is_board_initiated=self.is_board_initiated)
+        return grant_changes.format_subject(self.topic, is_board_initiated=self.is_board_initiated)
 
     @property
     def noun(self) -> str:
@@ -323,7 +323,7 @@ class Application(Base):
     @property
     def names_successor(self) -> bool:
         """Whether it is an unsigned change of owner: it names the new owner, and has the old one's people."""
-        return self.topic is changes.Topic.OWNER and self.people_from_id is not None
+        return self.topic is grant_changes.Topic.OWNER and self.people_from_id is not None
 
     @property
     def awaits_agreement(self) -> bool:
@@ -475,9 +475,9 @@ class Submission(Base):
     file_version: Mapped[FileVersion] = relationship()
 
     @property
-    def form(self) -> tailoring.TailoredForm:
+    def form(self) -> call_form.TailoredForm:
         """The tailored form as it was when this submission was sent."""
-        return tailoring.deserialize_form(self.form_version, self.own_form)
+        return call_form.deserialize_form(self.form_version, self.own_form)
 
     @property
     def is_correction(self) -> bool:
@@ -498,7 +498,7 @@ class Submission(Base):
         """The öre that this version asks for, without the years that it asks nothing for."""
         answers = self.content["sections"]
         if change := self.form.change:
-            years = changes.sum_applied_by_year(change, answers)
+            years = grant_changes.sum_applied_by_year(change, answers)
         else:
             years = dict(read_budget(answers.get(BUDGET)).applied)
         return {year: ore for year, ore in sorted(years.items()) if ore}

@@ -15,8 +15,8 @@ from app.funding.applications.models import Application
 from app.kernel.core import settings
 from app.kernel.database import memo, secrecy
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, find_secret_case, queue_rendered
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.mail.templates import Email, find_secret_case, queue_rendered
+from app.kernel.text.sensitive_content import SensitiveFinding
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

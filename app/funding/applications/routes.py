@@ -15,7 +15,7 @@ from app.documents.kinds import DocumentKind
 from app.documents.word.marks import Mark
 from app.funding.applications import documents, models, notifications, queries
 from app.funding.applications.documents import build_filename
-from app.funding.applications.domain import Access, ApplicationState, WriterPart, tailoring
+from app.funding.applications.domain import Access, ApplicationState, WriterPart, call_form
 from app.kernel.core import settings
 from app.kernel.core.actor import Permission
 from app.kernel.core.errors import NotFound
@@ -81,7 +81,7 @@ def _describe_removal(session: Session, application: models.Application, access:
 
 def build_section_url(application_id: int, key: str, field: str = "") -> str:
     """Build the URL of a form page, anchored at a field if one is given."""
-    if key == tailoring.FILES:
+    if key == call_form.FILES:
         return url_for("applications.files", application_id=application_id)
     anchor = field or None
     return url_for("applications.section", application_id=application_id, key=key, _anchor=anchor)

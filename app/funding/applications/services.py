@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
-from app.association.accounts.services import matching
+from app.association.accounts.services import person_lookup
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.seats import SeatValues, add_seat
 from app.association.register.domain import RecordDirection
@@ -28,8 +28,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.kernel.text import sensitive
-from app.kernel.text.stored_text import spell_out_links
+from app.kernel.text import sensitive_content
+from app.kernel.text.rich.stored_text import spell_out_links
 
 if TYPE_CHECKING:
     from app.association.accounts.models import Person
@@ -138,7 +138,7 @@ def store_scan(
 
 
 def require_no_personal_number_in_reason(reason: str) -> None:
-    if sensitive.personal_number_spans(reason):
+    if sensitive_content.personal_number_spans(reason):
         raise DomainError("release.holds_number", field="what_number")
 
 
@@ -157,13 +157,15 @@ def require_no_personal_numbers(session: Session, place: str, code: str, **texts
         DomainError: ``code`` on the field, with the ``number``.
     """
     for field, text in texts.items():
-        for number in _iter_unapproved(session, sensitive.find_personal_numbers(spell_out_links(text)), place):
+        for number in _iter_unapproved(session, sensitive_content.find_personal_numbers(spell_out_links(text)), place):
             raise DomainError(code, field=field, number=number)
 
 
 def _iter_unapproved(session: Session, numbers: Iterable[str], place: str) -> Iterator[str]:
     for number in numbers:
-        if screening_queries.list_unapproved_findings(session, sensitive.scan_text(number, place=place, where="")):
+        if screening_queries.list_unapproved_findings(
+            session, sensitive_content.scan_text(number, place=place, where="")
+        ):
             yield number
 
 
@@ -179,15 +181,15 @@ def approve_false_positives(
     """
     require_no_personal_number_in_reason(reason)
     spelled = {name: spell_out_links(text) if isinstance(text, str) else text for name, text in texts.items()}
-    findings = sensitive.scan_data(spelled, place=place, where=where)
+    findings = sensitive_content.scan_data(spelled, place=place, where=where)
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason, is_false_positive=True)
 
 
 def mask_personal_numbers(session: Session, text: str, *, place: str) -> str:
     """Mask unapproved personnummer in a text that is e-mailed without review."""
-    numbers = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
+    numbers = [text[start:end] for start, end in sensitive_content.personal_number_spans(text)]
     for number in _iter_unapproved(session, numbers, place):
-        text = text.replace(number, sensitive.MASKED)
+        text = text.replace(number, sensitive_content.MASKED)
     return text
 
 
@@ -275,10 +277,10 @@ def find_or_create_colleague(
         email=colleague.email.strip(),
     )
     if self_service:
-        registered = matching.find_mailbox_owner(session, facts.email)
+        registered = person_lookup.find_mailbox_owner(session, facts.email)
     else:
         without_login = [row for row in accounts.list_people(session) if row.user_id is None]
-        registered = matching.find_by_address_and_name(without_login, facts.name, facts.email)
+        registered = person_lookup.find_by_address_and_name(without_login, facts.name, facts.email)
     if registered is not None:
         return accounts.get_person_entity(session, registered.id)
     person = people.create_person(session, actor=actor, facts=facts, self_registered=self_service)

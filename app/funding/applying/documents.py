@@ -13,7 +13,7 @@ from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
 from app.documents.word.validation import iter_texts
 from app.funding.applications.documents import Context, build_header, build_labelled_rows, build_table, number_cells
-from app.funding.applications.domain import ApplicationState, changes, differences, tailoring
+from app.funding.applications.domain import ApplicationState, answer_diff, call_form, grant_changes
 from app.funding.applications.domain.budget import (
     ASSOCIATION,
     TOGETHER,
@@ -29,7 +29,7 @@ from app.funding.applying.domain import completions
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.core.money import NBSP, format_kronor
-from app.kernel.text.stored_text import unpack_texts
+from app.kernel.text.rich.stored_text import unpack_texts
 from app.kernel.text.swedish import capfirst, format_datetime, format_day
 
 ASSOCIATION_LABEL = "Samordningsförbundet"
@@ -234,7 +234,7 @@ def format_document_answer(field: Field, value: Any) -> str:
         return _EMPTY
     if field.sort in {FieldType.WHOLE, FieldType.EURO}:
         return f"{value:,}".replace(",", NBSP)
-    return str(value) if field.sort is FieldType.DAY else differences.format_answer(field, value)
+    return str(value) if field.sort is FieldType.DAY else answer_diff.format_answer(field, value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -270,8 +270,8 @@ def build_application_context(
     day = clock.local_date(submission.at) if submission else None
     sections = _build_change_parts(application, content) + [
         {"rubrik": section.title, "svar": build_section_parts(section, content.get(section.key))}
-        for section in tailoring.list_sections(tailoring.narrow_form_to_answers(application.form, content))
-        if section.key != changes.AMOUNTS
+        for section in call_form.list_sections(call_form.narrow_form_to_answers(application.form, content))
+        if section.key != grant_changes.AMOUNTS
     ]
     return {
         **build_header(session, kind, name, application.case_number, issuer=by, day=day),
@@ -306,7 +306,9 @@ def _build_change_parts(application: Application, content: Content) -> list[Cont
     if change is None:
         return []
     return [
-        _build_comparison_part(changes.build_comparison_table(change, changes.compute_requested_grant(change, content)))
+        _build_comparison_part(
+            grant_changes.build_comparison_table(change, grant_changes.compute_requested_grant(change, content))
+        )
     ]
 
 
@@ -326,7 +328,7 @@ def build_decline_context(session: Session, application: Application, *, reporte
         "sammanfattning": [{"etikett": label, "text": text} for label, text in facts.items()],
         "sektioner": [
             _build_comparison_part(
-                changes.build_declined_table(ruling_queries.sum_granted_by_year(session, [application.id]))
+                grant_changes.build_declined_table(ruling_queries.sum_granted_by_year(session, [application.id]))
             ),
             {"rubrik": "Skäl", "svar": [{"rubrik": "", "text": parse_prose(reason, pasted=True)}]},
         ],

@@ -18,7 +18,7 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications import models
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, WriterPart
-from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Topic
+from app.funding.applications.domain.grant_changes import CHANGE_GRACE_PERIOD, Topic
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.funding.applications.queries import (
     HAS_LEFT,
@@ -36,7 +36,7 @@ from app.funding.rulings.models import RecordedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import db, editing
+from app.kernel.database import db, edit_conflicts
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes import queries as minutes
@@ -213,7 +213,7 @@ def compute_draft_version(session: Session, application_id: int) -> int:
     """Return a checksum of the answers and files that would be sent now."""
     answers = sorted(application_queries.get_answers(session, application_id).items())
     file_ids = [file.id for file in application_queries.list_attachments(session, application_id)]
-    return editing.content_version((answers, file_ids))
+    return edit_conflicts.content_version((answers, file_ids))
 
 
 def list_drafts_begun_by(session: Session, user_id: int) -> list[tuple[ApplicationState, datetime]]:

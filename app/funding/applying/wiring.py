@@ -23,15 +23,22 @@ from app.funding.applying.routes import (
     start,
     submissions,
 )
-from app.funding.applying.services import attachments, board_day, completions_by_mail, declines, detaching, handover
+from app.funding.applying.services import (
+    attachments,
+    board_day,
+    completions_by_mail,
+    declines,
+    handover,
+    misfiled_attachments,
+)
 from app.funding.applying.services.corrections import on_record_corrected
 from app.funding.applying.services.invitations import delete_old_invitations, list_link_kinds
 from app.kernel.core import errors
 from app.kernel.jobs import worker
-from app.meetings.agenda.queries.notice_recipients import other_recipients
-from app.meetings.agenda.queries.sent import withdrawn_cases
-from app.meetings.agenda.services.change_notices import others_notified
-from app.meetings.agenda.services.resumption import resumption_changed
+from app.meetings.agenda.queries.meeting.notice_recipients import other_recipients
+from app.meetings.agenda.queries.summons.sent_papers import withdrawn_cases
+from app.meetings.agenda.services.meeting.change_notices import others_notified
+from app.meetings.agenda.services.meeting.resumption import resumption_changed
 
 
 def init_app(app: Flask) -> None:
@@ -49,7 +56,7 @@ def init_app(app: Flask) -> None:
     withdrawn_cases.provide(queries.map_withdrawn_cases)
     resumption_changed.subscribe(board_day.on_resumption)
     record_corrected.subscribe(on_record_corrected)
-    exposures.subscribe(detaching.list_exposures)
+    exposures.subscribe(misfiled_attachments.list_exposures)
     saved_mail.destinations.subscribe(attachments.list_applications)
     saved_mail.attachment_sent.subscribe(attachments.on_attachment_sent)
     follow_ups.offered.subscribe(completions_by_mail.list_follow_ups)

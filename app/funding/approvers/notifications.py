@@ -9,7 +9,7 @@ from app.association.accounts.queries import get_person_entity
 from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.funding.approvers.domain import Approver
 from app.kernel.core.settings import absolute_url
-from app.kernel.mail.templating import Email, render_email, render_text
+from app.kernel.mail.templates import Email, render_email, render_text
 
 PATH = "/attestanter"
 

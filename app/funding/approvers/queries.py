@@ -20,7 +20,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 _Row = Row[*tuple[Any, ...]]
 

@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 from app.documents.word import parse_prose
 from app.funding.agreements.domain import USUAL_TERMS
 from app.funding.applications.documents import Context, build_header, number_cells
+from app.funding.applications.domain.call_form import FormPreset, TailoredForm, list_requested_attachments
 from app.funding.applications.domain.form import Answers, Content, Field, FieldType, Section
-from app.funding.applications.domain.tailoring import FormPreset, TailoredForm, list_requested_attachments
 from app.funding.applications.models import Call
 from app.funding.applying.queries import list_municipality_names
 from app.funding.calls.domain import printed_answers
@@ -17,8 +17,8 @@ from app.funding.calls.domain.questions import RHYTHM_WORDS
 from app.funding.calls.domain.word_form import OPTIONAL, list_printed_pages
 from app.funding.calls.queries import mask_call
 from app.kernel.core import clock
-from app.kernel.text.notation import Notation
-from app.kernel.text.stored_text import join_texts
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.stored_text import join_texts
 from app.kernel.text.swedish import format_day
 
 INSTRUCTIONS = (

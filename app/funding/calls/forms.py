@@ -7,7 +7,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
-from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
+from app.funding.applications.domain.call_form import START_WORDS, FormPreset
 from app.funding.applications.models import Application, Call
 from app.funding.calls.services import CallFacts
 from app.kernel.http.forms import DateField, EditForm, Form, LongTextField, ProseField, TellField, TextField, coerce_id

@@ -6,7 +6,7 @@ from app.association.accounts.queries import get_sender_name
 from app.funding.calls.models import SignUp
 from app.funding.calls.queries import mask_call
 from app.kernel.core import clock
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.mail.templates import queue_rendered, render_email
 
 
 def queue_sign_up(session: Session, sign_up: SignUp, *, link: str, has_account: bool) -> None:

@@ -13,7 +13,7 @@ from app.funding.calls.models import SignUp
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core.errors import NotFound
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def build_public_filter(today: date) -> ColumnElement[bool]:

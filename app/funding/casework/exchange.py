@@ -26,9 +26,9 @@ from app.documents.files.models import FileVersion
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.applications import models
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.changes import AMOUNTS, CHANGE, sum_applied_by_year
+from app.funding.applications.domain.call_form import MORE, OWN_NAME, deserialize_form, list_selectable_sections
 from app.funding.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, FieldType, Section
-from app.funding.applications.domain.tailoring import MORE, OWN_NAME, deserialize_form, list_selectable_sections
+from app.funding.applications.domain.grant_changes import AMOUNTS, CHANGE, sum_applied_by_year
 from app.funding.applying.models import Question, SectionComment
 from app.funding.applying.queries import find_reminder_time
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, GrantLine, RecordedDecision
@@ -41,7 +41,7 @@ from app.kernel.database.exchange import transfer
 from app.kernel.database.rich_text import is_storable
 from app.kernel.text import cleaning
 from app.kernel.text.json_files import JsonProblem
-from app.kernel.text.stored_text import BLOCKS_SUFFIX
+from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX
 
 _TEXT: exchange.Json = {"type": "string"}
 _WORDS: exchange.Json = {"$ref": "#/$defs/words"}

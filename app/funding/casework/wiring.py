@@ -19,12 +19,12 @@ from app.funding.casework.routes import (
     intake,
     lists,
     open_data,
-    registering,
     tasks,
     timeline,
     workspace,
 )
-from app.funding.casework.services import court, resending
+from app.funding.casework.routes import registration as registration_routes
+from app.funding.casework.services import corrected_address, court
 from app.funding.casework.services.readers import list_exposures
 from app.funding.casework.services.reminders import list_awaited
 from app.kernel.core import errors, todo
@@ -32,7 +32,7 @@ from app.kernel.core import errors, todo
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(open_data.grants)
-    app.register_blueprint(registering.pages)
+    app.register_blueprint(registration_routes.pages)
     app.register_blueprint(board_initiative.pages)
     errors.register_messages(registration.SENTENCES | BOARD_INITIATIVE_SENTENCES)
     cli.init_app(app)
@@ -48,6 +48,6 @@ def init_app(app: Flask) -> None:
     after_meeting_rows.subscribe(after_meeting.list_rows)
     hold_changed.subscribe(court.on_hold_changed)
     hold_recipients.provide(court.list_recipient_names)
-    misaddressed.subscribe(resending.list_misaddressed)
+    misaddressed.subscribe(corrected_address.list_misaddressed)
     exposures.subscribe(list_exposures)
     reminders.awaited.subscribe(list_awaited)

@@ -26,9 +26,9 @@ from app.funding.figures.domain.exhibits import (
     WholeDocument,
 )
 from app.funding.figures.domain.sums import map_sums_across, map_sums_down
-from app.kernel.text import sheet_sums
-from app.kernel.text.sensitive import mask_personal_numbers
-from app.kernel.text.table_writer import new_workbook, write_number
+from app.kernel.text.sensitive_content import mask_personal_numbers
+from app.kernel.text.spreadsheets import sheet_sums
+from app.kernel.text.spreadsheets.table_writer import new_workbook, write_number
 
 Block = dict[str, Any]
 _SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}

@@ -20,7 +20,7 @@ from app.kernel.http.forms import (
     ValidationError,
     WholeNumberField,
 )
-from app.kernel.text.sensitive import find_personal_numbers
+from app.kernel.text.sensitive_content import find_personal_numbers
 
 _ROWS = 6
 _NAME_LIMIT = 200

@@ -41,7 +41,7 @@ from app.kernel.core.todo import sort_tasks
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application

@@ -17,7 +17,7 @@ from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.queries.drafts import check_not_below_paid
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import GRANTED, INHERITING, InitiativeDirection
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.initiatives import domain, queries
 from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension

@@ -57,7 +57,7 @@ from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 whole_ledger: QuestionHook[[Session, int], Ledger] = QuestionHook()
 """Answered by ``finance.ledger`` with a year's ledger, which has budget, books and forecast too."""

@@ -9,7 +9,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.funding.applications.queries.doubts import list_doubt_errors
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries
 from app.funding.payments.domain import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.account import Account, Key, LineAccount, allocate_to_grants
@@ -21,7 +21,7 @@ from app.funding.payments.queries.citations import Citation, cite_budgets, cite_
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
-from app.kernel.text.table_writer import Cell, Ore, Total, to_xlsx
+from app.kernel.text.spreadsheets.table_writer import Cell, Ore, Total, to_xlsx
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application

@@ -14,7 +14,7 @@ from app.funding.payments.models import Payment, PaymentRequest, RepaymentClaim
 from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.mail.templating import Email, render_email
+from app.kernel.mail.templates import Email, render_email
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative

@@ -20,10 +20,10 @@ from app.funding.applications.documents import Context, build_header, build_labe
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CriteriaStatus
-from app.funding.applications.domain.changes import CHANGE, describe_applied_amount
-from app.funding.applications.domain.in_short import describe_in_sentences
+from app.funding.applications.domain.grant_changes import CHANGE, describe_applied_amount
+from app.funding.applications.domain.group_amounts import express_position
 from app.funding.applications.domain.sentences import format_years
-from app.funding.applications.domain.shares import express_position
+from app.funding.applications.domain.summary_line import describe_in_sentences
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
@@ -58,10 +58,10 @@ from app.kernel.core import money
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.kernel.text.clauses import REASONS_LABEL
-from app.kernel.text.notation import Notation
-from app.kernel.text.stored_text import join_texts, read_value, spell_out_links
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.stored_text import join_texts, read_value, spell_out_links
 from app.kernel.text.swedish import format_day, join_words
-from app.meetings.agenda.queries.sent import WITHDRAWN_SENTENCE
+from app.meetings.agenda.queries.summons.sent_papers import WITHDRAWN_SENTENCE
 
 _MAX_CELL_CHARS = 280  # In the brief; the whole text is in the case.
 _WORD_END = re.compile(r"(?<!\d)\s")  # never inside an amount

@@ -14,7 +14,7 @@ from app.kernel.database import holds, points, secrecy
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 
 
 class OpinionLink(Base):

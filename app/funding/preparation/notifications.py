@@ -13,8 +13,8 @@ from app.funding.preparation import queries
 from app.funding.preparation.domain import GROUND_WORDS
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.mail.templating import Email, queue_rendered, render_email
-from app.kernel.text.stored_text import spell_out_links
+from app.kernel.mail.templates import Email, queue_rendered, render_email
+from app.kernel.text.rich.stored_text import spell_out_links
 
 _END_OF_SITTING = timedelta(minutes=30)  # without another opinion from the same person
 

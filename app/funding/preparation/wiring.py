@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.bounces.services import misaddressed, outdated
-from app.association.organisation.services.closing import open_work
+from app.association.organisation.services.body_closure import open_work
 from app.association.organisation.services.duties import duties
 from app.association.personal_links.services import link_kinds
 from app.association.register.services import hooks as register_hooks
@@ -17,28 +17,29 @@ from app.funding.preparation.queries.for_board import list_waiting_matters
 from app.funding.preparation.queries.round_table import build_round_table
 from app.funding.preparation.routes import (
     agenda,
-    assigning,
-    by_link,
+    application_page,
+    assignment,
     group_meetings,
     meeting_link,
     opinions,
-    reading,
-    recording,
+    opinions_by_office,
+    personal_links,
     rounds,
-    summoning,
+    send_summons,
 )
-from app.funding.preparation.services import agenda as agenda_services
-from app.funding.preparation.services import calendar, invitations, leavers, recipients, replies_by_mail
-from app.funding.preparation.services import rounds as round_services
-from app.funding.preparation.services.briefs import renew_briefs
-from app.funding.preparation.services.closing import load_open_work
-from app.funding.preparation.services.handover import attach_report, list_outdated_annexes, renew_reports
-from app.funding.preparation.services.links import list_link_kinds
-from app.funding.preparation.services.matter import find_application_matter
-from app.funding.preparation.services.offers import offer_group_reports
-from app.funding.preparation.services.planning import add_attested_commissions
-from app.funding.preparation.services.refreshing import follow_names_after_unlocking
-from app.funding.preparation.services.summoning import list_misaddressed
+from app.funding.preparation.services.board import agenda as agenda_services
+from app.funding.preparation.services.board.annex_offers import offer_group_reports
+from app.funding.preparation.services.board.briefs import renew_briefs
+from app.funding.preparation.services.board.matter import find_application_matter
+from app.funding.preparation.services.board.proposal_updates import follow_names_after_unlocking
+from app.funding.preparation.services.board.send_to_board import attach_report, list_outdated_annexes, renew_reports
+from app.funding.preparation.services.group_meeting import calendar, calendar_events, recipients, replies_by_mail
+from app.funding.preparation.services.group_meeting.dissolved_group import load_open_work
+from app.funding.preparation.services.group_meeting.send_summons import list_misaddressed
+from app.funding.preparation.services.group_meeting.summons_content import add_attested_commissions
+from app.funding.preparation.services.opinions import handover
+from app.funding.preparation.services.opinions import rounds as round_services
+from app.funding.preparation.services.opinions.personal_links import list_link_kinds
 from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
 from app.kernel.mail.outbox import quotes_secret
@@ -51,13 +52,13 @@ from app.meetings.agenda.services import (
     summons_leaving,
     unscheduled,
 )
-from app.meetings.agenda.services.waiting import default_backgrounds
+from app.meetings.agenda.services.items.waiting_matters import default_backgrounds
 from app.meetings.calendar.services import feed_events
 from app.meetings.minutes.services import attested, attested_immediately, unlocked
 
 
 def init_app(app: Flask) -> None:
-    duties.subscribe(leavers.list_duties)
+    duties.subscribe(handover.list_duties)
     open_work.subscribe(load_open_work)
     link_kinds.subscribe(list_link_kinds)
     errors.register_messages(domain.SENTENCES)
@@ -65,9 +66,9 @@ def init_app(app: Flask) -> None:
         stance_words=STANCE_WORDS,
         ground_words=domain.GROUND_WORDS,
         opinion_tag=domain.choose_opinion_tag,
-        application_status=reading.get_status,
+        application_status=application_page.get_status,
     )
-    app.register_blueprint(by_link.pages)
+    app.register_blueprint(personal_links.pages)
     register_hooks.matter_of_case.subscribe(find_application_matter)
     register_hooks.matters_waiting.subscribe(list_waiting_matters)
     register_hooks.recusal_hints.subscribe(round_services.map_board_recusal_hints)
@@ -87,8 +88,8 @@ def init_app(app: Flask) -> None:
     link_kinds.subscribe(recipients.list_link_kinds)
     calendar_entries.subscribe(calendar.list_meetings)
     unscheduled.subscribe(calendar.list_unscheduled)
-    todo.tasks.subscribe(summoning.list_sending_tasks)
-    feed_events.subscribe(invitations.list_feed_events)
+    todo.tasks.subscribe(send_summons.list_sending_tasks)
+    feed_events.subscribe(calendar_events.list_feed_events)
     follow_ups.offered.subscribe(replies_by_mail.list_follow_ups)
     misaddressed.subscribe(list_misaddressed)
     outdated.subscribe(summons_queries.is_email_outdated)

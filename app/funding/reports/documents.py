@@ -21,8 +21,8 @@ from app.funding.reports.queries import InitiativeYear, Schedule, Situation
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.text.json_notation import unique_slugs
+from app.kernel.text.spreadsheets.table_writer import Ore, Row
 from app.kernel.text.swedish import format_day, join_words
-from app.kernel.text.table_writer import Ore, Row
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative

@@ -20,7 +20,7 @@ from app.kernel.http.forms import (
     VersionForm,
     WholeNumberField,
 )
-from app.kernel.text.stored_text import unpack_texts
+from app.kernel.text.rich.stored_text import unpack_texts
 
 _MAX_COUNT = 100_000
 _MAX_TEXT_LENGTH = 10_000

@@ -18,7 +18,7 @@ from app.funding.reports import queries
 from app.funding.reports.domain import Period
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries import Schedule
-from app.kernel.mail.templating import Email, render_email
+from app.kernel.mail.templates import Email, render_email
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative

@@ -5,7 +5,7 @@ from flask import Flask
 from app.association.outgoing.services import named_only
 from app.association.reminders.services import awaited
 from app.funding.reports import domain, notifications, queries, routes
-from app.funding.reports.routes import following, panels, results
+from app.funding.reports.routes import follow_up_group, panels, results
 from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
 from app.kernel.core.todo import tasks
@@ -16,7 +16,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
-    app.register_blueprint(following.pages)
+    app.register_blueprint(follow_up_group.pages)
     awaited.subscribe(notifications.list_awaited)
     named_only.subscribe(queries.list_named_only)
     annex_offers.subscribe(offer_situation)

@@ -16,8 +16,8 @@ from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, find_contact
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.changes import format_table_markup
 from app.funding.applications.domain.form import DisplayTable
+from app.funding.applications.domain.grant_changes import format_table_markup
 from app.funding.applications.domain.sentences import format_years, stress_amount
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_addressee
@@ -33,7 +33,7 @@ from app.funding.rulings.domain import (
 from app.funding.rulings.queries.cases import list_earlier_entries, list_own_clauses
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role
-from app.kernel.text.notation import Block
+from app.kernel.text.rich.notation import Block
 from app.kernel.text.swedish import format_day, join_words
 
 

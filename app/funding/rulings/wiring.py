@@ -9,10 +9,10 @@ from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
 from app.funding.rulings.queries.cases import list_funding_cases, list_undecided_cases
 from app.funding.rulings.routes import board, differences, frame
-from app.funding.rulings.services import following
+from app.funding.rulings.services import agenda_updates
 from app.kernel.core import errors, hooks
 from app.meetings.agenda.services import workspace_panels
-from app.meetings.agenda.services.agenda import case_returned
+from app.meetings.agenda.services.items.agenda import case_returned
 
 
 def init_app(app: Flask) -> None:
@@ -22,5 +22,5 @@ def init_app(app: Flask) -> None:
     applicant_letters.provide(extracts.list_decision_letters)
     funding_cases.provide(list_funding_cases)
     undecided_funding_cases.provide(list_undecided_cases)
-    case_returned.subscribe(following.catch_up)
+    case_returned.subscribe(agenda_updates.catch_up)
     workspace_panels.subscribe(differences.build_meeting_panel)

@@ -20,9 +20,10 @@ from app.imports.existing_data.domain import drafts, minutes
 from app.imports.existing_data.domain.rows import Context, ImportRow, format_row_fields
 from app.imports.existing_data.domain.source import comparison_key, is_same_text
 from app.imports.existing_data.domain.unread import Unread
-from app.imports.existing_data.services import KINDS, drafting, saving
+from app.imports.existing_data.services import KINDS, save
+from app.imports.existing_data.services import drafts as draft_services
+from app.imports.existing_data.services.file_reader import Reading, explain_no_rows, read_file
 from app.imports.existing_data.services.kind import Kind, SaveContext
-from app.imports.existing_data.services.reading import Reading, explain_no_rows, read_file
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
@@ -255,12 +256,12 @@ def _save_readings(kind: Kind, readings: Sequence[Reading], context: Context) ->
     readings_by_part_id: dict[int, Reading] = {}
     try:
         with db.new_transaction() as session:
-            move = drafting.add_to_draft(session, actor=None, readings=readings)
+            move = draft_services.add_to_draft(session, actor=None, readings=readings)
             readings_by_part_id = {part.id: reading for part, reading in zip(move.parts, readings, strict=True)}
             hidden = not sys.stderr.isatty()
-            with click.progressbar(length=saving.count_rows(move), file=sys.stderr, hidden=hidden) as bar:
-                saving.save_import(session, actor=None, move=move, on_progress=lambda _done: bar.update(1))
-    except saving.RowsRefusedError as rows_error:
+            with click.progressbar(length=save.count_rows(move), file=sys.stderr, hidden=hidden) as bar:
+                save.save_import(session, actor=None, move=move, on_progress=lambda _done: bar.update(1))
+    except save.RowsRefusedError as rows_error:
         for (part_id, row_index), errors in rows_error.refusals.items():
             reading = readings_by_part_id[part_id]
             where = _format_row_location(kind, reading, reading.rows[row_index])

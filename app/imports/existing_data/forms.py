@@ -14,7 +14,7 @@ from app.imports.existing_data.domain.drafts import RowCorrection
 from app.imports.existing_data.domain.mapping import Choice
 from app.imports.existing_data.domain.rows import Field, Group, ImportRow, Question, Type, format_row_fields
 from app.imports.existing_data.services import KINDS
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 from app.kernel.http.forms import Form, PlainTextArea, UploadsField
 from app.kernel.text.cleaning import clean_line, clean_text
 
@@ -138,7 +138,7 @@ def compute_field_hashes(group: Group, row: ImportRow) -> str:
 
 
 def _hash_field(name: str, text: str) -> str:
-    return f"{name}:{editing.content_version(clean_text(text)):x}"
+    return f"{name}:{edit_conflicts.content_version(clean_text(text)):x}"
 
 
 def _build_correction(values: Mapping[str, str]) -> RowCorrection:

@@ -15,7 +15,9 @@ from app.imports.existing_data.domain.mapping import Choice
 from app.imports.existing_data.domain.minutes import is_withheld
 from app.imports.existing_data.domain.rows import Context, ImportRow, Question, Type, format_row_fields
 from app.imports.existing_data.models import Move, MovePart
-from app.imports.existing_data.services import KINDS, drafting, pictures, reading, saving, undo
+from app.imports.existing_data.services import KINDS, file_reader, pictures, undo
+from app.imports.existing_data.services import drafts as draft_services
+from app.imports.existing_data.services import save as save_services
 from app.imports.existing_data.services.kind import Kind, SaveContext
 from app.imports.existing_data.services.progress import count_done
 from app.kernel.core.errors import DomainError, format_error
@@ -42,7 +44,9 @@ def index() -> ViewResponse:
         {
             "href": url_for(".move", move_id=past_import.id),
             "text": _format_import_name(past_import),
-            "note": ", ".join(dict.fromkeys(kind.label for _, kind in drafting.list_parts_in_save_order(past_import))),
+            "note": ", ".join(
+                dict.fromkeys(kind.label for _, kind in draft_services.list_parts_in_save_order(past_import))
+            ),
             "kind": STATE_WORDS[past_import.state][0],
             "state": STATE_WORDS[past_import.state][1],
             "when": f"{past_import.changed_at:%Y-%m-%d}",
@@ -72,14 +76,16 @@ def _upload_to_draft(form: forms.UploadForm, move_id: int | None = None) -> Move
     with db.transaction() as session:  # Ends before the parsing, so that it blocks nobody
         context = queries.load_import_context(session)
     kind = KINDS[form.kind.data]
-    readings = [reading.read_file(name, content, context, kind) for name, content in form.list_uploads()]
-    readings += [reading.refuse_too_large(name, size) for name, size in form.list_oversized_files()]
+    readings = [file_reader.read_file(name, content, context, kind) for name, content in form.list_uploads()]
+    readings += [file_reader.refuse_too_large(name, size) for name, size in form.list_oversized_files()]
     if not readings:
         form.add_domain_error(DomainError("moving_in.nothing", field="files"))
     elif not wants_json() and all(file_reading.refusal for file_reading in readings):
         form.general_errors += [file_reading.refusal for file_reading in readings]
     else:
-        return form.run_for_result(drafting.add_to_draft, actor=require_actor(), readings=readings, move_id=move_id)
+        return form.run_for_result(
+            draft_services.add_to_draft, actor=require_actor(), readings=readings, move_id=move_id
+        )
     return None
 
 
@@ -127,7 +133,7 @@ class _DraftRow:
 def _list_draft_rows(move: Move) -> list[_DraftRow]:
     entries = [
         (part, kind, drafts.deserialize_row(kind.by_name, stored_row), f"{part.id}-{n}")
-        for part, kind in drafting.list_parts_in_save_order(move)
+        for part, kind in draft_services.list_parts_in_save_order(move)
         for n, stored_row in enumerate(part.rows)
     ]
     page_numbers = drafts.assign_page_numbers([1 + len(row.children) for _, _, row, _ in entries])
@@ -145,11 +151,12 @@ def move(move_id: int) -> ViewResponse:
     return render_template(
         "imports/existing_data/done.html",
         move=current_import,
-        parts=drafting.list_parts_in_save_order(current_import),
+        parts=draft_services.list_parts_in_save_order(current_import),
         state=STATE_WORDS[current_import.state],
         outcome=drafts.describe_outcome,
         entries=audit_log.list_entries(session, current_import),
-        progress=current_import.state is MoveState.SAVING and (count_done(move_id), saving.count_rows(current_import)),
+        progress=current_import.state is MoveState.SAVING
+        and (count_done(move_id), save_services.count_rows(current_import)),
     )
 
 
@@ -170,7 +177,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
     flag_counts_by_page = Counter(draft_row.page for draft_row in draft_rows for _ in draft_row.doubts())
     flag_counts_by_page.update(draft_row.page for draft_row in draft_rows if any(draft_row.faults()))
     first_pages = {entry.part: entry.page for entry in reversed(draft_rows)}
-    parts = [part for part, _ in drafting.list_parts_in_save_order(move)]
+    parts = [part for part, _ in draft_services.list_parts_in_save_order(move)]
     parts_starting_here = [part for part in parts if first_pages.get(part, 1) == page]
     views_by_part: dict[MovePart, list[dict[str, Any]]] = {}
     for draft_row in draft_rows:
@@ -186,7 +193,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
             part: views_by_part.get(part, []) for part in parts if part in views_by_part or part in parts_starting_here
         },
         mappings={part: _build_mapping_view(part) for part in parts_starting_here},
-        totals=(totals := drafting.total_by_year(move)),
+        totals=(totals := draft_services.total_by_year(move)),
         totals_value=drafts.format_totals(totals),
         counts=_count_rows_by_file(draft_rows),
         rows=len(draft_rows),
@@ -196,7 +203,7 @@ def _render_review(session: Session, move: Move, page: int) -> ViewResponse:
             if draft_row.kind.name == "minutes"
         ],
         pictured={part for part in views_by_part if pictures.can_render(part.content)},
-        blocks_others=saving.blocks_others(move),
+        blocks_others=save_services.blocks_others(move),
         faults={"summary_errors": faults[:_MAX_SUMMARY_FAULTS]},
         unsure=unsure,
         marked=flag_counts_by_page,
@@ -317,19 +324,19 @@ def correct(move_id: int) -> ViewResponse:
         with db.transaction() as session:
             corrections = forms.parse_corrections(request.form)
             dropped_part_id = number if action == "without" else None
-            drafting.save_corrections(
+            draft_services.save_corrections(
                 session, move_id=move_id, corrections=corrections, dropped_part_id=dropped_part_id
             )
             if action == "add":
                 group, _, place = argument.partition(":")
-                added = drafting.add_child(session, move_id=move_id, place=place, group=group)
+                added = draft_services.add_child(session, move_id=move_id, place=place, group=group)
                 new_row_id = forms.format_field_id(added)
             elif action == "turn":
-                drafting.convert_row(session, move_id=move_id, place=argument)
+                draft_services.convert_row(session, move_id=move_id, place=argument)
                 new_row_id = forms.format_field_id(argument)
             elif action == "same":
-                drafting.copy_answers_to_other_rows(session, move_id=move_id, place=argument)
-            drafting.remap(session, move_id=move_id, answers=answers)
+                draft_services.copy_answers_to_other_rows(session, move_id=move_id, place=argument)
+            draft_services.remap(session, move_id=move_id, answers=answers)
     except DomainError as error:
         flash(format_error(error), "info")
         return redirect_to(".move", move_id=move_id)
@@ -348,18 +355,18 @@ def _save_or_store_errors(move_id: int) -> None:
     try:
         with db.transaction() as session:
             confirmed = request.form.get("totals", "")
-            drafting.require_confirmed(session, move_id=move_id, confirmed_totals=confirmed)
-            saving.save_or_enqueue(session, actor=require_actor(), move_id=move_id)
+            draft_services.require_confirmed(session, move_id=move_id, confirmed_totals=confirmed)
+            save_services.save_or_enqueue(session, actor=require_actor(), move_id=move_id)
     except DomainError as error:
         with db.transaction() as session:
-            saving.store_save_errors(session, move_id=move_id, error=error)
+            save_services.store_save_errors(session, move_id=move_id, error=error)
 
 
 @pages.post(f"{_MOVE}/avbryt")
 @requires(MOVE_IN)
 def discard(move_id: int) -> ViewResponse:
     """Delete a draft import."""
-    if Form().run_service(drafting.discard_draft, move_id=move_id):
+    if Form().run_service(draft_services.discard_draft, move_id=move_id):
         return flash_and_redirect("Importen är avbruten. Inget har sparats.", ".index")
     return redirect_to(".move", move_id=move_id)
 

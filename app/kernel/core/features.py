@@ -38,8 +38,8 @@ FEATURES_BY_NAME: Mapping[str, AbstractSet[Feature]] = {
     "app.funding": {Feature.APPLICATIONS},
     # The presidium meets as a group, also in an association that takes no applications.
     "app.funding.preparation.routes.group_meetings.group_meeting_new": {Feature.MEETINGS},
-    "app.funding.preparation.routes.summoning": {Feature.MEETINGS},
-    "app.funding.preparation.services.calendar.list_meetings": {Feature.MEETINGS},
+    "app.funding.preparation.routes.send_summons": {Feature.MEETINGS},
+    "app.funding.preparation.services.group_meeting.calendar.list_meetings": {Feature.MEETINGS},
     "app.funding.rulings.routes.frame": {Feature.APPLICATIONS, Feature.MONEY},
     "app.finance": {Feature.MONEY},
     "app.reporting": {Feature.YEAR},

@@ -33,7 +33,7 @@ from app.kernel.database.db import Base, OccasionType
 from app.kernel.database.encryption import EmailBody
 from app.kernel.database.erasure_log import ErasedRow
 from app.kernel.database.holds import Stays
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.text.swedish import format_datetime, pluralize
 

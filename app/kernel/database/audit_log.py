@@ -23,7 +23,7 @@ from app.kernel.database.append_only import append_only
 from app.kernel.database.audit_text import DETAILS, SENTENCE, AuditText, prepare_text, store_texts
 from app.kernel.database.db import Base, get_table
 from app.kernel.database.erasure_log import ERASED_NAME, ERASED_TEXT
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def _read_text(name: str, entry_id: Any, sealed: Any) -> Any:

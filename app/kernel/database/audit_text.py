@@ -13,7 +13,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base, get_table
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 
 # Nobody typed a checksum or a UUID, but some of its digits may look like a personnummer.
 _MACHINE_MADE = re.compile(r"([0-9a-f]{32,}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")

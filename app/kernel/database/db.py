@@ -23,7 +23,7 @@ from app.kernel.core.days import MeetingDate, date_slug
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import time_limits
 from app.kernel.database.engines import BUSY_TIMEOUT_MS, make_engine, missing_sqlite_path, sqlite_path
-from app.kernel.database.prepared import BoundStatement, Statement, execute, prepared
+from app.kernel.database.prepared_statements import BoundStatement, Statement, execute, prepared
 
 _PAUSE_SECONDS = 0.15
 _WAIT_AT_STOP_MS = 2000  # for a reader such as a backup, which may go on for minutes

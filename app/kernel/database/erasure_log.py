@@ -9,9 +9,9 @@ from app.kernel.database import holds
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base
 from app.kernel.database.holds import Stays
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 
-ERASED_TEXT = sensitive.ERASED_TEXT
+ERASED_TEXT = sensitive_content.ERASED_TEXT
 ERASED_NAME = "(namnet är gallrat)"
 NO_GROUND = "never_sent"  # of what never was a public record, and goes without the office
 

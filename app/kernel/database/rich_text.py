@@ -6,10 +6,10 @@ from sqlalchemy import JSON
 from sqlalchemy.orm import MappedColumn, mapped_column
 
 from app.kernel.database import holds
-from app.kernel.text.editor_tree import normalize_blocks
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText, has_own_blocks, has_words
-from app.kernel.text.stored_text import needs_blocks
+from app.kernel.text.rich.editor_tree import normalize_blocks
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks, has_words
+from app.kernel.text.rich.stored_text import needs_blocks
 
 
 def blocks_column() -> MappedColumn[Any]:

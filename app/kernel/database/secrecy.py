@@ -24,7 +24,7 @@ from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
 from app.kernel.database import db, memo, secrecy_cache
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 CLOSED_DOORS = "stängda dörrar"
 """Stands in for the provision when the board has met in closed session without naming one."""

@@ -20,7 +20,7 @@ from app.kernel.core import clock
 from app.kernel.database import db, holds, outages, time_limits
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState

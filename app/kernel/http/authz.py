@@ -17,7 +17,7 @@ from app.environment import get_origin
 from app.kernel.core.actor import Actor, Permission, allow_anyone, is_signed_in, permission
 from app.kernel.core.settings import settings
 from app.kernel.database.db import SAFE_METHODS
-from app.kernel.http.oversized import receive_form
+from app.kernel.http.size_limits import receive_form
 
 
 class RequestOrigin(Enum):

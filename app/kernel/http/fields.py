@@ -25,7 +25,8 @@ from wtforms.validators import DataRequired, Email, InputRequired, Length, Optio
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget, TextInput
 
 from app.kernel.core import money
-from app.kernel.text import cleaning, literal_signs, parsing
+from app.kernel.text import cleaning, parsing
+from app.kernel.text.rich import literal_signs
 
 _CONTROL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff\ud800-\udfff]")
 _CONTROL_PICTURES = re.compile("[\u2400-\u2421]")

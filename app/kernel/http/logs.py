@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 from flask import current_app, g, has_app_context, has_request_context, request
 
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 
 REQUEST_ID_HEADER = "X-Request-ID"
 _REQUEST_ID_KEY = "klubba.request_id"

@@ -8,7 +8,7 @@ from wtforms import FieldList, TextAreaField
 from app.kernel.database.wordings import Text
 from app.kernel.http.autosave import walk_fields
 from app.kernel.http.rich_text_field import RichTextField
-from app.kernel.text.removal import removes_any, removes_much
+from app.kernel.text.removed_text import removes_any, removes_much
 
 
 def list_removed_texts(fields: Iterable[Any], *, overrules: bool) -> list[Text]:

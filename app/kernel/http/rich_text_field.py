@@ -7,10 +7,11 @@ from wtforms.utils import unset_value
 from wtforms.validators import StopValidation, ValidationError
 
 from app.kernel.http.fields import LongTextField, MaxLength
-from app.kernel.text import cleaning, editor_tree
-from app.kernel.text.notation import Block, Notation
-from app.kernel.text.rich_text import RichText, has_words
-from app.kernel.text.stored_text import count_characters, is_plain
+from app.kernel.text import cleaning
+from app.kernel.text.rich import editor_tree
+from app.kernel.text.rich.notation import Block, Notation
+from app.kernel.text.rich.rich_text import RichText, has_words
+from app.kernel.text.rich.stored_text import count_characters, is_plain
 
 TREE_SUFFIX = "-tree"
 MAX_COLUMNS = 30

@@ -19,7 +19,7 @@ from sqlalchemy.orm import configure_mappers
 from app import __version__
 from app.config import INSTALLED, ROOT, data_home
 from app.kernel.http import components, ui
-from app.kernel.text import lemmas
+from app.kernel.text import search_keys
 
 _LOADED = "warm_up.loaded"
 
@@ -87,9 +87,9 @@ def load_dictionary(cache_dir: Path) -> None:
     file = cache_dir / f"simplemma-{version('simplemma')}.pickle.gz"
     try:
         # gzip's checksum tells of any damage. The folder is trusted: it holds the templates' code.
-        lemmas.load_dictionary(pickle.loads(gzip.decompress(file.read_bytes())))  # noqa: S301
+        search_keys.load_dictionary(pickle.loads(gzip.decompress(file.read_bytes())))  # noqa: S301
     except OSError, EOFError, zlib.error:
-        content = gzip.compress(pickle.dumps(lemmas.load_dictionary()), compresslevel=0)
+        content = gzip.compress(pickle.dumps(search_keys.load_dictionary()), compresslevel=0)
         with suppress(OSError):
             file.write_bytes(content)
 

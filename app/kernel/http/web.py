@@ -30,9 +30,9 @@ from app.kernel.database import db, outages, secrecy
 from app.kernel.database.storage import get_storage
 from app.kernel.http import autosave, logs, ui
 from app.kernel.http.authz import FormOfAnotherRelease, RequestOrigin, current_actor, request_origin
-from app.kernel.http.oversized import drain_body
 from app.kernel.http.rich_text_field import TREE_SUFFIX
-from app.kernel.text.table_writer import XLSX_MIMETYPE
+from app.kernel.http.size_limits import drain_body
+from app.kernel.text.spreadsheets.table_writer import XLSX_MIMETYPE
 
 log = logging.getLogger(__name__)
 

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.text.sensitive_content import SensitiveFinding
 
 _KEY = "reviewed text"
 

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from lxml import etree, html
 from markupsafe import Markup
 
-from app.kernel.text.notes import Note, NoteKind
+from app.kernel.text.margin_notes import Note, NoteKind
 
 type Element = etree._Element  # noqa: SLF001 -- lxml has no public name for it
 

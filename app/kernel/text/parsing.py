@@ -13,7 +13,7 @@ from itertools import accumulate, pairwise
 
 from app.kernel.core.clock import today
 from app.kernel.text.cleaning import clean_text, fold_for_search
-from app.kernel.text.sensitive import is_luhn_valid
+from app.kernel.text.sensitive_content import is_luhn_valid
 
 
 class ParseError(ValueError):

@@ -15,15 +15,18 @@ from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
-from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
-from app.meetings.agenda.domain.change_notices import Audience
+from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.items import agenda
+from app.meetings.agenda.domain.meeting.change_notices import Audience
+from app.meetings.agenda.domain.summons import revision_text
 from app.meetings.agenda.models import Meeting, Summons
-from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.queries.invited import find_convener
-from app.meetings.agenda.queries.meetings import Convened, Convenee
-from app.meetings.agenda.queries.occasions import get_present_occasion, map_last_notified
-from app.meetings.agenda.queries.sent import (
+from app.meetings.agenda.queries import AnnexRow, ItemRow
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.queries.meeting.meetings import Convened, Convenee
+from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion, map_last_notified
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.queries.summons.guests import find_convener
+from app.meetings.agenda.queries.summons.sent_papers import (
     WITHDRAWN_SENTENCE,
     find_sent_context_json,
     format_time_and_place,
@@ -71,7 +74,7 @@ def build_summons_context(
         "tid": format_time_and_place(meeting),
         "sammankallande": format_convener(session, meeting, association),
         "forhinder": _describe_how_to_decline(association),
-        **_build_convened_columns(sending.load_convened(session, meeting)),
+        **_build_convened_columns(deliveries.load_convened(session, meeting)),
         "arenden": _build_item_contexts(items, charter.proposal_words.strip().rstrip(":"), meeting.starts_at),
         "ansokningar": round_table(session, meeting.id, items) if any(item.case_number for item in items) else [],
         "ovriga_bilagor": [_build_annex_context(annex) for annex in annexes if annex.item_id is None],
@@ -82,8 +85,8 @@ def build_summons_context(
         context["tid"]["detaljer"] = f"{_PUBLIC_MEETING_NOTICE}\n{meeting.announced_details}".strip()
     if previous_summons and (previous_context := previous_summons.data):
         is_old_secret = bool(secrecy.map_file_grounds(session, [db.require(previous_summons.file_version).sha256]))
-        leaving_context = changes.forget_checksums(context, outdated)
-        marks = changes.mark_changes(previous_context, leaving_context)
+        leaving_context = revision_text.forget_checksums(context, outdated)
+        marks = revision_text.mark_changes(previous_context, leaving_context)
         for item in context["arenden"]:
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
@@ -91,7 +94,7 @@ def build_summons_context(
         gone = {item["dnr"] for item in previous_context["arenden"]} - {"", *(item.case_number for item in items)}
         withdrawn = withdrawn_cases(session, gone) if gone else {}
         reasons = {number: WITHDRAWN_SENTENCE for number in withdrawn if withdrawn[number]}
-        context["andringar"] = changes.describe_changes(
+        context["andringar"] = revision_text.describe_changes(
             told_context, leaving_context, reasons, is_old_secret=is_old_secret
         )
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
@@ -131,7 +134,7 @@ def _describe_how_to_decline(association: Association) -> str:
 
 
 def _build_convened_columns(convened: Convened) -> dict[str, list[dict[str, str]]]:
-    columns = zip(changes.COLUMNS, convened, strict=True)
+    columns = zip(revision_text.COLUMNS, convened, strict=True)
     return {column: [_build_person_context(person) for person in people] for column, people in columns}
 
 
@@ -168,7 +171,8 @@ def compute_changes_since_summons(
     current_ids = {item.id for item in items}
     removed_headings = tuple(item["rubrik"] for item in sent_context["arenden"] if item["id"] not in current_ids)
     marks = {
-        item_id: _CHANGE_LABELS[mark] for item_id, mark in changes.mark_changes(sent_context, current_context).items()
+        item_id: _CHANGE_LABELS[mark]
+        for item_id, mark in revision_text.mark_changes(sent_context, current_context).items()
     }
     return ChangesSinceSummons(marks, removed_headings)
 

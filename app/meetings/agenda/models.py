@@ -21,14 +21,14 @@ from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, OccasionType, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 from app.meetings.agenda.domain import UNSENT, Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
-from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingReason, is_close
-from app.meetings.agenda.domain.change_notices import Audience, Occasion
-from app.meetings.agenda.domain.mentions import Wording
-from app.meetings.agenda.domain.not_held import NotHeldCause, describe_cause
-from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
-from app.meetings.agenda.domain.references import CitingText, Numbering, parse_references
+from app.meetings.agenda.domain.annexes.annex_mentions import Wording
+from app.meetings.agenda.domain.annexes.annex_references import CitingText, Numbering, parse_references
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, WaitingReason, is_close
+from app.meetings.agenda.domain.meeting.change_notices import Audience, Occasion
+from app.meetings.agenda.domain.meeting.not_held import NotHeldCause, describe_cause
+from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending, build_sending
 
 
 def _default_day_from_held_on(context: DefaultExecutionContext) -> date:
@@ -400,7 +400,7 @@ class Annex(Base):
 
 
 class Invitee(Base):
-    """Somebody outside the body who gets the summons. Ask ``queries.invited`` who is summoned."""
+    """Somebody outside the body who gets the summons. Ask ``queries.summons.guests`` who is summoned."""
 
     __tablename__ = "invitee"
     __table_args__ = (

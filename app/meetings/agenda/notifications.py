@@ -14,14 +14,14 @@ from app.kernel.core.settings import reads_mail_to
 from app.kernel.database.secrecy import Approval
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
-from app.kernel.mail.templating import Email, OwnLines, format_body, render_email, render_text
+from app.kernel.mail.templates import Email, OwnLines, format_body, render_email, render_text
 from app.kernel.text.calendars import read_events
 from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
-from app.meetings.agenda.domain.change_notices import Occasion, name_change
+from app.meetings.agenda.domain.meeting.change_notices import Occasion, name_change
 from app.meetings.agenda.models import Meeting, Reply, Summons
-from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.queries.occasions import get_present_occasion
-from app.meetings.agenda.queries.replies import find_reply
+from app.meetings.agenda.queries.meeting.meetings import Convenee
+from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion
+from app.meetings.agenda.queries.summons.replies import find_reply
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from app.kernel.core.actor import is_auditor, is_office, permission
+from app.kernel.text.spreadsheets.table_writer import Row
 from app.kernel.text.swedish import capfirst, format_time
-from app.kernel.text.table_writer import Row
+from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.sentences import describe_change
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 

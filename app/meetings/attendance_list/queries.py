@@ -6,7 +6,7 @@ from datetime import date
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.kernel.text.table_writer import Row
+from app.kernel.text.spreadsheets.table_writer import Row
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.attendance_list.domain import HEADER, iter_rows
@@ -14,7 +14,7 @@ from app.meetings.corrections.queries import apply_first_page_corrections, list_
 from app.meetings.minutes.domain.terms import ATTESTED, CAPACITY_WORDS
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import load_minutes
-from app.meetings.minutes.queries.writing import list_attendances
+from app.meetings.minutes.queries.draft_rows import list_attendances
 
 
 def list_meetings(session: Session, first: date, last: date, body_id: int) -> Sequence[Meeting]:

@@ -8,7 +8,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import requires
 from app.kernel.http.web import ViewResponse, download_xlsx
-from app.kernel.text.table_writer import to_xlsx
+from app.kernel.text.spreadsheets.table_writer import to_xlsx
 from app.meetings.attendance_list import queries
 from app.meetings.attendance_list.domain import EXPORT_ATTENDANCE, HEADER
 from app.meetings.attendance_list.forms import PeriodForm

@@ -15,7 +15,7 @@ from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import Adjournment
-    from app.meetings.minutes.queries.held import TimeAndPlace
+    from app.meetings.minutes.queries.meeting_times import TimeAndPlace
 
 
 def build_feed(

@@ -18,18 +18,18 @@ from app.documents.files.domain import DOCX
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.todo import Task
-from app.kernel.database import audit_log, db, editing
+from app.kernel.database import audit_log, db, edit_conflicts
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda.domain.calendar import CalendarEntry
+from app.meetings.agenda.domain.meeting.calendar import CalendarEntry
 from app.meetings.calendar import domain, notifications, queries, services
 from app.meetings.calendar.domain import Duty, DutyOccurrence, PlanState, compute_deadlines
 from app.meetings.calendar.forms import DayForm, DutyForm
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
-from app.meetings.minutes.queries.held import map_time_and_place
-from app.meetings.minutes.queries.writing import list_day_adjournments
+from app.meetings.minutes.queries.draft_rows import list_day_adjournments
+from app.meetings.minutes.queries.meeting_times import map_time_and_place
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -52,7 +52,7 @@ def _find_board_plan(session: Session, year: int) -> MeetingPlan | None:
 
 def _compute_plan_version(plan: MeetingPlan) -> int:
     """Return a checksum of the plan's days, start times and places, to detect edits."""
-    return editing.content_version([(day.held_on, day.starts_at, day.place) for day in plan.days])
+    return edit_conflicts.content_version([(day.held_on, day.starts_at, day.place) for day in plan.days])
 
 
 def _get_board_plan_or_404(session: Session, year: int) -> MeetingPlan:

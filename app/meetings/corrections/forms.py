@@ -11,8 +11,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.http.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm, TextField, TimeField
 from app.meetings.corrections.domain import MAX_TEXT_LENGTH, CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange, PersonChange
+from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import BOARD, CAPACITY_WORDS
 from app.meetings.minutes.forms.rulings import RulingFields
 

@@ -11,7 +11,7 @@ from app.association.organisation.queries.departures import may_email
 from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.association import get_association_name
 from app.kernel.core.actor import Actor
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 from app.meetings.corrections.models import CorrectionProposal
 
 

@@ -52,7 +52,7 @@ from app.meetings.corrections.services import notes, signers
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.forms.rulings import RulingFields
-from app.meetings.minutes.services.rulings import FIELD_PREFIX
+from app.meetings.minutes.services.decision.rulings import FIELD_PREFIX
 
 if TYPE_CHECKING:
     from app.association.register.models import Case

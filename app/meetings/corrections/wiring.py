@@ -10,7 +10,7 @@ from app.kernel.core import errors, todo
 from app.kernel.database.audit_chain import verifications
 from app.kernel.database.exchange import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels
-from app.meetings.agenda.services.waiting import matter_names
+from app.meetings.agenda.services.items.waiting_matters import matter_names
 from app.meetings.corrections import domain, queries, routes, services
 from app.meetings.corrections.models import Correction
 from app.meetings.corrections.services import notes

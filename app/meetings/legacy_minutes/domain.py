@@ -7,7 +7,7 @@ from datetime import date, time
 from enum import StrEnum
 from typing import Any
 
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 
 SENTENCES = {
     "earlier.number_twice": "§ {number} står två gånger i protokollet från {day}. Rätta numret.",

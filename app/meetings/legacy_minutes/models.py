@@ -13,7 +13,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.kernel.database import holds
 from app.kernel.database.db import Base
-from app.kernel.database.editing import content_version
+from app.kernel.database.edit_conflicts import content_version
 from app.kernel.database.holds import Stays
 from app.meetings.legacy_minutes.domain import format_decision_lines
 

@@ -16,7 +16,7 @@ from app.kernel.database import db, secrecy
 from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect
-from app.meetings.agenda.domain.calendar import CalendarEntry
+from app.meetings.agenda.domain.meeting.calendar import CalendarEntry
 from app.meetings.legacy_minutes import queries, services
 from app.meetings.legacy_minutes.domain import (
     OWN_CASE,

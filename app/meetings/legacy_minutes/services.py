@@ -18,9 +18,9 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 from app.kernel.text.swedish import capfirst
-from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.agenda.services.items.agenda import syncing_previous_minutes
 from app.meetings.legacy_minutes import queries
 from app.meetings.legacy_minutes.domain import (
     MARKED_AS_READ,
@@ -70,7 +70,7 @@ def import_minutes(
         minutes = _find_same_meeting(session, body_id, facts) or _create_minutes(session, actor, body_id, facts)
     numbers = {paragraph.number for paragraph in minutes.paragraphs}
     minutes.paragraphs += [_create_paragraph(p.kept) for p in facts.paragraphs if p.number not in numbers]
-    _register_file(session, actor, minutes, facts, sensitive.mask_personal_numbers(filename), content)
+    _register_file(session, actor, minutes, facts, sensitive_content.mask_personal_numbers(filename), content)
     return minutes
 
 

@@ -10,31 +10,35 @@ from app.documents.signed_papers.domain import Passage
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.corrections.domain import list_paragraph_texts
-from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences, shortcuts, sittings
-from app.meetings.minutes.domain.endings import UNDECIDED
+from app.meetings.minutes.domain import sentences
+from app.meetings.minutes.domain.attendance import roster_text
+from app.meetings.minutes.domain.decision import outcomes, quick_outcomes
+from app.meetings.minutes.domain.decision.printed_proposal import list_printed_proposal
+from app.meetings.minutes.domain.decision.standard_clauses import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
-from app.meetings.minutes.domain.proposals import list_printed_proposal
+from app.meetings.minutes.domain.lifecycle import adjournment_days
+from app.meetings.minutes.domain.locking import freeze_checks
 from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
+from app.meetings.minutes.domain.voting import deliberation_text
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
 _RETYPED_PARTS = ("nummer", "rubrik", "bakgrund", "beslut", "anteckningar")  # Klubba words the others by itself
-_STOCK_SENTENCES = {shortcuts.NO_INFORMATION, shortcuts.NO_OTHER_QUESTIONS, shortcuts.ROLL_CALL}
+_STOCK_SENTENCES = {quick_outcomes.NO_INFORMATION, quick_outcomes.NO_OTHER_QUESTIONS, quick_outcomes.ROLL_CALL}
 
 
 def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Build the context of the minutes, which is frozen with them and shown on their page."""
-    lists = roster.build_roster(facts)
-    signers = freezing.list_signers(facts)
-    meeting_name = (
-        f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde {sittings.format_dates_in_words(facts)}"
-    )
+    lists = roster_text.build_roster(facts)
+    signers = freeze_checks.list_signers(facts)
+    days = adjournment_days.format_dates_in_words(facts)
+    meeting_name = f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde {days}"
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": "Protokoll",
         "organ": facts.body_name,
         "datum": facts.held_on.isoformat(),
-        "sammantradesdatum": sittings.format_dates(facts),
+        "sammantradesdatum": adjournment_days.format_dates(facts),
         "dnr": facts.case_number,
         "rubrik": f"Protokoll från {meeting_name}",
         **add_person_details({**_build_roster_lists(lists), "franvarande": _build_absent_list(lists.absent)}),
@@ -45,17 +49,17 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
         "paragrafspann": facts.span,
         "beslut_forst": facts.charter.decision_first,
         "underskrifter": [
-            freezing.build_signature_row(
+            freeze_checks.build_signature_row(
                 signer,
-                wrote_too=freezing.is_chair_and_secretary(facts, signer),
-                spans=freezing.format_signed_spans(facts, signer),
+                wrote_too=freeze_checks.is_chair_and_secretary(facts, signer),
+                spans=freeze_checks.format_signed_spans(facts, signer),
             )
             for signer in signers
         ],
         "signatarer": [{"namn": signer.name, "initialer": ""} for signer in signers],
         "anslag": {
             "organ": f"{facts.body_name} för {association.name}",
-            "sammantradesdatum": sittings.format_dates(facts),
+            "sammantradesdatum": adjournment_days.format_dates(facts),
             "paragrafspann": facts.span,
             "anslaget_satts_upp": "",
             "overklagande_sista_dag": "",
@@ -68,9 +72,9 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
     }
 
 
-def compute_attestation_dates(facts: MinutesFacts) -> freezing.AttestationDates:
+def compute_attestation_dates(facts: MinutesFacts) -> freeze_checks.AttestationDates:
     """Return when the minutes are to be attested, by the association's rules (rule K7)."""
-    return freezing.attestation_dates(facts.hours.last_day, facts.charter)
+    return freeze_checks.attestation_dates(facts.hours.last_day, facts.charter)
 
 
 def build_signed_context(version: MinutesVersion) -> Context:
@@ -105,7 +109,7 @@ def build_extract_context(
     last_attested_on = max(attested)
     return {
         **{name: frozen[name] for name in ("forbund", "organ", "datum", "sammantradesdatum")},
-        **sittings.build_days_of_paragraphs(frozen, chosen_indexes),
+        **adjournment_days.build_days_of_paragraphs(frozen, chosen_indexes),
         **_build_extract_participants(frozen, chosen_indexes, pattern, year),
         "dokumenttyp": "Protokollsutdrag",
         "dnr": case_numbers.pop() if len(case_numbers) == 1 else frozen["dnr"],
@@ -143,7 +147,7 @@ def add_person_details(context: Mapping[str, Any]) -> Context:
     }
 
 
-def _build_roster_lists(lists: roster.Roster) -> Context:
+def _build_roster_lists(lists: roster_text.Roster) -> Context:
     groups = (lists.deciding, lists.not_serving, lists.others)
     return {
         name: [_build_person_context(name, entry) for entry in group]
@@ -151,7 +155,7 @@ def _build_roster_lists(lists: roster.Roster) -> Context:
     }
 
 
-def _build_absent_list(entries: Sequence[roster.RosterLine]) -> list[Value]:
+def _build_absent_list(entries: Sequence[roster_text.RosterLine]) -> list[Value]:
     """Build the cover's list of seat holders who never attended."""
     return [
         {name: value for name, value in _build_person_context("franvarande", entry).items() if name != "paragrafer"}
@@ -159,7 +163,7 @@ def _build_absent_list(entries: Sequence[roster.RosterLine]) -> list[Value]:
     ]
 
 
-def _build_person_context(group: str, entry: roster.RosterLine) -> Context:
+def _build_person_context(group: str, entry: roster_text.RosterLine) -> Context:
     person: Context = {
         "namn": entry.name,
         "roll": entry.role,
@@ -179,8 +183,8 @@ def _build_participation(facts: MinutesFacts) -> Context:
     people: list[Context] = []
     participations = []
     for paragraph in facts.paragraphs:
-        lists = _build_roster_lists(roster.build_roster_at(facts, paragraph.place))
-        participation: Context = {"beslutsforhet": roster.describe_quorum(facts.table, paragraph.place)}
+        lists = _build_roster_lists(roster_text.build_roster_at(facts, paragraph.place))
+        participation: Context = {"beslutsforhet": roster_text.describe_quorum(facts.table, paragraph.place)}
         for name in ROSTER_KEYS:
             rows = cast("list[Context]", lists[name])
             people += [row for row in rows if row not in people]
@@ -250,18 +254,18 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
         "dnr": paragraph.case_number,
         "omedelbart_justerad": outcomes.immediate_sentence(paragraph),
         "narvaro": opening_sentences(facts, paragraph.place),
-        "jav": list(roster.recusal_sentences(facts, paragraph.place)),
+        "jav": list(roster_text.recusal_sentences(facts, paragraph.place)),
         "bakgrund": parse_prose(paragraph.background),
         "forslag_inledning": proposal_lead if proposal else "",
         "forslag": list(proposal),
-        **acts.build_deliberation_context(facts, paragraph),
+        **deliberation_text.build_deliberation_context(facts, paragraph),
         "beslut_inledning": _strip_colon(charter.decision_words) if paragraph.clauses else "",
         "beslut": list(paragraph.clauses),
-        "reservationer_rubrik": acts.reservation_heading(facts, paragraph.place),
-        "reservationer": list(acts.reservation_sentences(facts, paragraph.place)),
+        "reservationer_rubrik": deliberation_text.reservation_heading(facts, paragraph.place),
+        "reservationer": list(deliberation_text.reservation_sentences(facts, paragraph.place)),
         "anteckningar": [
             *filter(None, [paragraph.draft.upholding]),
-            *acts.statement_sentences(facts, paragraph.place),
+            *deliberation_text.statement_sentences(facts, paragraph.place),
             *sentences.leaving_sentences(facts, paragraph.place),
             *outcomes.closing_notes(paragraph, is_never_reached=facts.is_never_reached(paragraph.place)),
             *parse_prose_lines(paragraph.notes),
@@ -281,7 +285,7 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
 def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a §'s introductory sentences: order, closed doors, attendance, adjournments."""
     return [
-        *sittings.day_sentences(facts, place),
+        *adjournment_days.day_sentences(facts, place),
         *outcomes.course_sentences(facts, place),
         *sentences.presence_sentences(facts, place),
         *outcomes.break_sentences(facts, place),
@@ -299,7 +303,7 @@ def list_generated_sentences(facts: MinutesFacts, place: int) -> list[str]:
     return [
         *opening_sentences(facts, place),
         *sentences.leaving_sentences(facts, place),
-        *roster.recusal_sentences(facts, place),
+        *roster_text.recusal_sentences(facts, place),
     ]
 
 

@@ -45,11 +45,11 @@ from app.meetings.corrections.domain import first_page
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import terms
-from app.meetings.minutes.domain.drafts import Draft
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision.decision_draft import Draft
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
-from app.meetings.minutes.services.attestation import audit_imported_signatures
+from app.meetings.minutes.services.signatures.attestation import audit_imported_signatures
 
 _DELIBERATION: Parts = {
     "motions": FilePart(

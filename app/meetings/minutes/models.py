@@ -30,9 +30,9 @@ from app.kernel.database.append_only import allow_erasure, append_only, freeze_o
 from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import is_close
+from app.meetings.agenda.domain.items.agenda import is_close
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.minutes.domain import terms
 

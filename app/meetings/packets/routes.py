@@ -20,10 +20,10 @@ from app.kernel.text.swedish import join_words
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import PaperPanel
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
-from app.meetings.agenda.queries.sent import list_settled_items
+from app.meetings.agenda.queries.summons.sent_papers import list_settled_items
 from app.meetings.packets import domain, queries, services
 from app.meetings.packets.models import Packet
-from app.meetings.packets.services.withdrawing import is_closed
+from app.meetings.packets.services.annex_withdrawal import is_closed
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -13,7 +13,7 @@ from app.documents.files.models import Document, FileVersion, PdfCopy
 from app.documents.files.queries import CopyRow
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read

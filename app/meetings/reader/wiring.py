@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.meetings.agenda.queries.sent import annex_text
+from app.meetings.agenda.queries.summons.sent_papers import annex_text
 from app.meetings.reader.routes import annexes, offline
 
 

@@ -14,17 +14,17 @@ from app.association.reminders.services import ReminderEmail
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
 from app.kernel.http import ui
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.stand_ins import SIGNER_FIELDS
+from app.meetings.minutes.domain.signatures.substitute_signers import SIGNER_FIELDS
 from app.meetings.minutes.domain.terms import SignerAbsence, list_signed_spans
 from app.meetings.review import queries
 
 if TYPE_CHECKING:
     from app.association.accounts.queries import PersonRow
     from app.meetings.agenda.models import Meeting
-    from app.meetings.minutes.domain.freezing import AttestationDates
+    from app.meetings.minutes.domain.locking.freeze_checks import AttestationDates
     from app.meetings.minutes.models import MinutesVersion
     from app.meetings.review.domain import WaitingSigner
 

@@ -11,13 +11,13 @@ from app.association.accounts.models import Person
 from app.association.organisation.queries.departures import select_silenced_addresses
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import Attestation, Minutes, MinutesVersion, OfficeElection, Paragraph, Signer
-from app.meetings.minutes.queries.frozen import is_version_of, select_current_signers
+from app.meetings.minutes.queries.frozen_versions import is_version_of, select_current_signers
 from app.meetings.review import models
 from app.meetings.review.domain import ReadingRow, WaitingSigner
 

@@ -9,7 +9,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database.erasure_log import Erasure
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.mail.templates import queue_rendered, render_email
 from app.records.erasure.domain import Ground, GroundKind
 
 

@@ -17,7 +17,7 @@ from app.records.erasure import notifications, queries, services
 from app.records.erasure.domain import ERASE_RECORDS, FIND_TEXT, GROUND_LABELS
 from app.records.erasure.domain.passages import MIN_LENGTH
 from app.records.erasure.forms import BlankForm, ErasureForm, FindForm
-from app.records.erasure.queries import hits, preview, scanning
+from app.records.erasure.queries import hits, passage_search, preview
 from app.records.erasure.queries.links import Ref
 from app.records.erasure.services import passages
 
@@ -161,7 +161,7 @@ def _render_findings(
         blanked_count=blanked_count,
         ticked=findings.suggested_keys if findings and ticked is None else ticked,
         words=words[:_MAX_WORDS],
-        unsearched_count=scanning.count_unsearched_uploads(db.session()) if findings else 0,
+        unsearched_count=passage_search.count_unsearched_uploads(db.session()) if findings else 0,
     )
 
 

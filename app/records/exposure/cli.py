@@ -11,14 +11,14 @@ from flask.cli import with_appcontext
 from app.kernel.database import db
 from app.records.exposure import queries
 from app.records.exposure.models import Exposure
-from app.records.exposure.services import checking
+from app.records.exposure.services import disclosure_check
 
 
 @click.command("secrecy")
 @with_appcontext
 def audit_secrecy() -> None:
     """List what is secret and has been published or e-mailed; exit 1 until the office has handled it."""
-    checking.run_check()
+    disclosure_check.run_check()
     with db.new_session(read_only=True) as session:
         exposures = [exposure for exposure in queries.list_exposures(session) if exposure.handled_at is None]
         sendings = queries.map_sendings(session, exposures)

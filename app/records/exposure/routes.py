@@ -12,7 +12,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.records.exposure import domain, queries
-from app.records.exposure.services import checking, copies
+from app.records.exposure.services import copies, disclosure_check
 
 pages = Blueprint("exposure", __name__, url_prefix="/diarium/sekretesskontroll")
 
@@ -38,7 +38,7 @@ def index() -> ViewResponse:
 def handle(exposure_id: int) -> ViewResponse:
     """Record that the office has assessed a disclosure."""
     with db.transaction() as session:
-        checking.mark_handled(session, actor=require_actor(), exposure_id=exposure_id)
+        disclosure_check.mark_handled(session, actor=require_actor(), exposure_id=exposure_id)
     return flash_and_redirect("Fallet är markerat som hanterat.", "exposure.index")
 
 

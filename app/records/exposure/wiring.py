@@ -9,17 +9,17 @@ from app.kernel.core import todo
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.records.exposure import cli, routes
-from app.records.exposure.queries import blanked
-from app.records.exposure.services import checking, copies
+from app.records.exposure.queries import erased_recipients
+from app.records.exposure.services import copies, disclosure_check
 
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     audit_commands.add_command(cli.audit_secrecy)
-    blanked_receipts.provide(blanked.list_receipts)  # who got an e-mail whose content has since been erased
+    blanked_receipts.provide(erased_recipients.list_receipts)  # who got an e-mail whose content has since been erased
     readers.copies.provide(copies.map_rows_with_copies)  # where a text that is about to be marked has been copied
     readers.mark_set.subscribe(copies.unpublish_copies)  # something has been marked or masked as confidential
-    readers.mark_set.subscribe(checking.withdraw_copies)
+    readers.mark_set.subscribe(disclosure_check.withdraw_copies)
     todo.tasks.subscribe(routes.list_tasks)
-    upgraded.subscribe(checking.check_after_upgrade)
-    worker.long_jobs.subscribe(checking.run_check_if_due)
+    upgraded.subscribe(disclosure_check.check_after_upgrade)
+    worker.long_jobs.subscribe(disclosure_check.run_check_if_due)

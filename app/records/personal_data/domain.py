@@ -10,8 +10,8 @@ from app.funding.applications import domain
 from app.funding.applications.domain import PART_WORDS, form
 from app.kernel.core.actor import is_office, is_signed_in, permission
 from app.meetings.agenda.domain import ANSWER_WORDS
-from app.meetings.minutes.domain.ballots import CHOICE_WORDS
 from app.meetings.minutes.domain.terms import ABSENCE_WORDS, CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
+from app.meetings.minutes.domain.voting.ballots import CHOICE_WORDS
 
 
 @dataclass(frozen=True, slots=True, eq=False)

@@ -18,12 +18,12 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Base, get_table
-from app.kernel.database.prepared import BoundStatement, Statement, prepared
+from app.kernel.database.prepared_statements import BoundStatement, Statement, prepared
 from app.kernel.database.storage import get_storage
 from app.kernel.database.text_search import contains
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.cleaning import fold_for_search
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.records.personal_data import domain
 from app.records.personal_data.domain import ExportRow, PersonalDataSource
 

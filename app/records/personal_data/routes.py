@@ -15,7 +15,7 @@ from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import EmailField, Form, TextField
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx
-from app.kernel.text.table_writer import Cell, to_xlsx
+from app.kernel.text.spreadsheets.table_writer import Cell, to_xlsx
 from app.records.personal_data import queries, services
 from app.records.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, ExportRow
 from app.records.retention import queries as retention

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
-from app.kernel.mail.templating import Email, format_body, render_email
+from app.kernel.mail.templates import Email, format_body, render_email
 from app.kernel.text.swedish import format_day, join_words
 from app.records.record_requests import domain, queries
 from app.records.record_requests.domain import Answer, Decision, Outcome

@@ -13,7 +13,7 @@ from app.decisions.matters.queries.between import map_corrections
 from app.kernel.core import clock
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text import search_terms
 from app.meetings.minutes.models import Paragraph
 from app.records.record_requests.domain import Decision

@@ -22,10 +22,11 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.records.record_requests import domain, forms, queries, services
 from app.records.record_requests.domain import HANDLE_REQUESTS, Answer, Delivery, Step
-from app.records.record_requests.services import answering, deciding
+from app.records.record_requests.services import answers
+from app.records.record_requests.services import decisions as decision_services
 
 if TYPE_CHECKING:
     from app.association.register.models import Case, Record
@@ -42,9 +43,9 @@ _TASKS = {
 }
 _ACTIONS = {
     "withdraw": (services.withdraw_request, "Begäran är återtagen."),
-    "ask": (deciding.ask_for_decision, "Begäran om skriftligt beslut är diarieförd."),
-    "forward": (deciding.forward_appeal, "Överlämnandet är diariefört."),
-    "dismiss": (deciding.dismiss_appeal, "Avvisningen är diarieförd."),
+    "ask": (decision_services.ask_for_decision, "Begäran om skriftligt beslut är diarieförd."),
+    "forward": (decision_services.forward_appeal, "Överlämnandet är diariefört."),
+    "dismiss": (decision_services.dismiss_appeal, "Avvisningen är diarieförd."),
 }
 
 
@@ -151,11 +152,11 @@ def answer(record_request_id: int) -> ViewResponse:
     uploads = forms.read_uploads(form.file)
     with db.reading_ahead() as reading:
         listed = queries.list_records(reading, record_request_id)
-        findings = [finding for record in listed for finding in answering.list_findings(reading, record)]
-        covered = answering.list_covered_text(uploads)
+        findings = [finding for record in listed for finding in answers.list_findings(reading, record)]
+        covered = answers.list_covered_text(uploads)
         screen_uploads_ahead(reading, uploads)
     if form.validate_on_submit() and form.run_service(
-        answering.answer_request,
+        answers.answer_request,
         actor=require_actor(),
         request_id=request.id,
         answer=form.to_dataclass(Answer, record_ids=frozenset(form.record_ids.data or ())),
@@ -207,10 +208,10 @@ def _send_decision(session: Session, request_id: int, form: forms.DecisionForm) 
     values = {**form.service_kwargs, "actor": require_actor(), "request_id": request_id}
     delegation = {name: values.pop(name) for name in ("decided_on", "decided_by_id", "ground")}
     if values["decision_key"] == forms.NEW_DELEGATION:
-        values["decision_key"] = deciding.decide_by_delegation(
+        values["decision_key"] = decision_services.decide_by_delegation(
             session, actor=require_actor(), request_id=request_id, **delegation
         )
-    deciding.send_decision(session, **values)
+    decision_services.send_decision(session, **values)
 
 
 @pages.route(f"{_REQUEST}/overklagande", methods=GET_POST)
@@ -220,7 +221,7 @@ def appeal(record_request_id: int) -> ViewResponse:
     request = queries.get_request(db.session(), record_request_id)
     form = forms.AppealForm()
     if form.validate_on_submit() and form.run_service(
-        deciding.receive_appeal,
+        decision_services.receive_appeal,
         actor=require_actor(),
         request_id=request.id,
         uploads=forms.read_uploads(form.file),
@@ -251,7 +252,7 @@ def _format_record_label(record: Record) -> str:
 
 def _describe_record(record: Record) -> str:
     provision = secrecy.find_provision(db.session(), record)
-    files = [f"Fil {number}: {file.filename}" for number, file in enumerate(answering.list_files(record), start=1)]
+    files = [f"Fil {number}: {file.filename}" for number, file in enumerate(answers.list_files(record), start=1)]
     parts = (
         f"{DIRECTION_WORDS[record.direction]} {record.dated}",
         record.case.heading,

@@ -20,7 +20,7 @@ from app.records.retention.domain import KEEP_RETENTION, READ_RETENTION, Term
 from app.records.retention.domain.kinds import DISPOSABLE_KINDS, KINDS, Disposable
 from app.records.retention.forms import DisposalForm, TermForm
 from app.records.retention.queries import due
-from app.records.retention.services import disposing
+from app.records.retention.services import disposal as disposal_services
 
 pages = Blueprint("retention", __name__, url_prefix="/diarium/gallringsplan")
 
@@ -99,7 +99,11 @@ def dispose(record_kind: str) -> ViewResponse:
     form = DisposalForm()
     form.item_ids.choices = {str(item.id): item.label for item in items}
     if form.validate_on_submit() and form.run_service(
-        disposing.dispose_items, actor=actor, key=key, item_ids=form.item_ids.data or (), credentials=form.credentials
+        disposal_services.dispose_items,
+        actor=actor,
+        key=key,
+        item_ids=form.item_ids.data or (),
+        credentials=form.credentials,
     ):
         return flash_and_redirect("Det som du valde är gallrat.", "retention.index")
     kind = DISPOSABLE_KINDS[key][0]
@@ -110,7 +114,7 @@ def dispose(record_kind: str) -> ViewResponse:
         term_words=domain.describe_term(kind, terms),
         notes={str(item.id): item.note for item in items},
         has_more=len(items) == due.MAX_ITEMS,
-        sha256=disposing.hash_items(key, items),
+        sha256=disposal_services.hash_items(key, items),
         factors=accounts.load_second_factors(session, actor.user_id),
     )
 

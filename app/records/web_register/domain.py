@@ -5,7 +5,7 @@ from datetime import date
 from typing import NamedTuple
 
 from app.association.register.domain import DIRECTION_WORDS, RecordDirection
-from app.kernel.text.sensitive import list_numbers_and_masks
+from app.kernel.text.sensitive_content import list_numbers_and_masks
 
 _ERASED = "Gallrad"
 

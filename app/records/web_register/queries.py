@@ -11,7 +11,7 @@ from app.funding.applications.models import Application
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.records.web_register.domain import PublicRow, RegisterRow, to_public_row
 
 

@@ -5,11 +5,11 @@ from flask import Blueprint, Response, abort, make_response, render_template
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain import KEEP_REGISTER
 from app.kernel.core import clock
-from app.kernel.database import db, editing
+from app.kernel.database import db, edit_conflicts
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.http.forms import ConfirmForm, MultiCheckboxField, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, year_tabs
-from app.kernel.text.table_writer import to_xlsx
+from app.kernel.text.spreadsheets.table_writer import to_xlsx
 from app.records.web_register import domain, queries, services
 
 pages = Blueprint("web_register", __name__)
@@ -69,7 +69,7 @@ def review(year: int | None = None) -> ViewResponse:
     }
     directions = [row.direction for row in previews.values()]
     # A tick approves the words that the page showed, not those of a later correction.
-    version = editing.content_version([labels, notes, directions, public_ids])
+    version = edit_conflicts.content_version([labels, notes, directions, public_ids])
     form = ReviewForm(version=version, record_ids=public_ids)
     form.record_ids.choices = labels
     ticked = set(form.record_ids.data or ())

@@ -22,7 +22,7 @@ from app.kernel.http.forms import (
 )
 from app.reporting.annual_report.domain.initiatives import TEXT_HEADINGS
 from app.reporting.annual_report.services import Upload
-from app.reporting.annual_report.services.sending import DischargeAnswer, Recipient
+from app.reporting.annual_report.services.dispatch import DischargeAnswer, Recipient
 
 
 def _checkbox_list_field(label: str, *validators: Any, **kwargs: Any) -> SelectMultipleField:

@@ -15,7 +15,7 @@ from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 from app.reporting.annual_report import domain
 from app.reporting.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
 from app.reporting.annual_report.domain.outline import is_own_annex

@@ -13,7 +13,7 @@ from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import Awaited, ReminderEmail
 from app.kernel.database import db
-from app.kernel.mail.templating import Email, render_email, render_text
+from app.kernel.mail.templates import Email, render_email, render_text
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory

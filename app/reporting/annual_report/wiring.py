@@ -7,7 +7,7 @@ from app.association.register.services import hooks as register_hooks
 from app.association.reminders.services import awaited
 from app.documents.sealing.services import may_read_pdf
 from app.finance.books.services import book_users
-from app.finance.budget.services.consulting import plan_papers
+from app.finance.budget.services.consultation import plan_papers
 from app.finance.statements.queries import frozen_tables, signed_tables
 from app.kernel.core import errors
 from app.kernel.core.todo import tasks
@@ -16,8 +16,13 @@ from app.kernel.jobs import worker
 from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
 from app.reporting.annual_report.domain import SENTENCES
-from app.reporting.annual_report.routes import audits, contents, deciding, writing  # their views join the blueprint
-from app.reporting.annual_report.services import adopting, handover, matter, sending, signing
+from app.reporting.annual_report.routes import (
+    audits,
+    contents,
+    editor,  # their views join the blueprint
+    workflow,
+)
+from app.reporting.annual_report.services import adoption, dispatch, handover, matter, signatures
 
 
 def init_app(app: Flask) -> None:
@@ -25,7 +30,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     register_hooks.matter_of_case.subscribe(matter.find_document_matter)
-    register_hooks.matters_waiting.subscribe(adopting.list_waiting_matters)
+    register_hooks.matters_waiting.subscribe(adoption.list_waiting_matters)
     register_hooks.case_panels.subscribe(routes.build_case_panel)
     register_hooks.case_panels.subscribe(routes.build_withheld_panel)
     plan_papers.provide(services.find_plan_for_consultation)
@@ -33,8 +38,8 @@ def init_app(app: Flask) -> None:
     book_users.provide(queries.find_locked_document_title)
     signed_tables.provide(queries.list_signed_tables)
     frozen_tables.provide(queries.find_frozen_tables)
-    audit_chain.verifications.subscribe(signing.verify_signatures)
+    audit_chain.verifications.subscribe(signatures.verify_signatures)
     tasks.subscribe(routes.list_document_tasks)
     may_read_pdf.subscribe(routes.may_read_pdf)
     awaited.subscribe(notifications.list_awaited)
-    worker.periodic_tasks.subscribe(worker.throttle(sending.close_fully_answered_documents))
+    worker.periodic_tasks.subscribe(worker.throttle(dispatch.close_fully_answered_documents))

@@ -11,7 +11,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import db, holds, points
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 from app.reporting.goals.domain.equivalents import DEFAULT_AGES
 from app.reporting.goals.domain.examples import PARTS, Access, ExampleState
 from app.reporting.goals.domain.goals import Aim, Bound

@@ -8,7 +8,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 from app.reporting.goals.models import GoodExample
 
 

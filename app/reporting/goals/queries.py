@@ -28,7 +28,7 @@ from app.funding.reports import queries as reports
 from app.funding.reports.queries import Schedule, list_unreported_names, map_reported_figures
 from app.kernel.core import clock
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import join_words
 from app.reporting.goals import models
 from app.reporting.goals.domain import DOCUMENT_LABELS, GoalDocument, equivalents, gender, goals

@@ -17,7 +17,7 @@ from app.funding.reports.domain.results import COLUMNS
 from app.funding.rulings.domain.open_data import PublicGrant
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core.money import format_kronor
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 from app.kernel.text.swedish import format_day
 from app.reporting.indicators import queries
 from app.reporting.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
@@ -110,7 +110,7 @@ def list_initiative_offers(session: Session, year: int) -> list[Offer]:
     return [
         Offer(
             f"insats.{initiative.id}",
-            f"Insatsen {sensitive.mask_personal_numbers(initiative.name)}",
+            f"Insatsen {sensitive_content.mask_personal_numbers(initiative.name)}",
             "Insatsägare och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
             partial(describe, initiative.id),
         )
@@ -141,7 +141,7 @@ def _build_initiative_chapters(
         else ["Det finns inga deltagare eller mål att visa ännu."]
     )
     court_sentences = [grant.court_sentence for grant in grants]
-    texts = map(sensitive.mask_personal_numbers, filter(None, [purpose, summary, *court_sentences]))
+    texts = map(sensitive_content.mask_personal_numbers, filter(None, [purpose, summary, *court_sentences]))
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
@@ -163,7 +163,7 @@ def _build_reported_parts(initiative_id: int, reported: reports.InitiativeResult
     goals = []
     for index, goal in enumerate(reported.goals):
         if goal.verdict:
-            text, target = map(sensitive.mask_personal_numbers, (goal.text, goal.target))
+            text, target = map(sensitive_content.mask_personal_numbers, (goal.text, goal.target))
             verdict = Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
             goals.append(Row(str(index), text, (Cell(target), verdict)))
     if goals:

@@ -6,7 +6,7 @@ from wtforms import HiddenField, SelectMultipleField
 from wtforms.validators import DataRequired
 
 from app.funding.figures.domain import Gender
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 from app.kernel.http import forms
 from app.kernel.http.forms import (
     Form,
@@ -81,7 +81,7 @@ def build_typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, F
             fields[name] = TextField(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=current)
     current = entries.fingerprint(stored, keys)
     return TypedForm.with_fields(
-        {**fields, "cells": cells, "fingerprint": current}, version=editing.content_version(current)
+        {**fields, "cells": cells, "fingerprint": current}, version=edit_conflicts.content_version(current)
     )
 
 

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
-from app.kernel.text.notation import Notation
+from app.kernel.text.rich.notation import Notation
 from app.reporting.indicators.domain.entries import Source
 
 

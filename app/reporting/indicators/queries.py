@@ -17,7 +17,7 @@ from app.reporting.indicators.domain.results import Results, aggregate_results
 from app.reporting.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
 from app.reporting.surveys import queries as surveys
 from app.reporting.surveys.domain import COUNTED_STATES, SurveyState
-from app.reporting.surveys.domain.counting import Counted
+from app.reporting.surveys.domain.counts import Counted
 
 
 def find_indicator_year(session: Session, year: int) -> IndicatorYear | None:

@@ -11,8 +11,8 @@ from app.funding.initiatives.queries import names as name_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, counters, editing
-from app.kernel.text import sensitive
+from app.kernel.database import audit_log, counters, edit_conflicts
+from app.kernel.text import sensitive_content
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.indicators import queries
 from app.reporting.indicators.domain import DETAILS, OVERVIEW, Offer, entries, report
@@ -100,7 +100,7 @@ def save_comment(session: Session, *, actor: Actor, year: int, key: str, text: s
         DomainError: ``indicators.personal_number``.
         EditConflict: when somebody else saved first.
     """
-    if sensitive.find_personal_numbers(text):
+    if sensitive_content.find_personal_numbers(text):
         raise DomainError("indicators.personal_number", field="text")
     indicator_year, row = _lock_year(session, year), queries.map_comments(session, year).get(key)
     if row is None:
@@ -108,7 +108,7 @@ def save_comment(session: Session, *, actor: Actor, year: int, key: str, text: s
         session.add(row)
         session.flush()
         version = row.version_id
-    changes = editing.save(session, row, {"text": text}, version=version, labels={"text": "Kommentar"})
+    changes = edit_conflicts.save(session, row, {"text": text}, version=version, labels={"text": "Kommentar"})
     if changes is not None:
         message = f"kommenterade {report.chapter_heading(key).lower()} i indikatorrapporten {year}"
         _record_audit(session, actor, indicator_year, "commented", message, **changes)

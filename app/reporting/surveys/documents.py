@@ -6,8 +6,8 @@ from itertools import groupby
 from typing import Any
 
 from app.association.organisation.domain import Letterhead, build_letterhead
-from app.kernel.text.table_writer import Row
-from app.reporting.surveys.domain import AskedQuestion, Group, pasting
+from app.kernel.text.spreadsheets.table_writer import Row
+from app.reporting.surveys.domain import AskedQuestion, Group, pasted_counts
 from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Translator
 
 _MAX_LINE_LENGTH = 85  # characters; a line that breaks would put the best answer under the worst
@@ -68,7 +68,7 @@ def build_form_context(
 
 def build_tally_rows(questions: Sequence[AskedQuestion]) -> list[Row]:
     """Build a tally sheet for paper forms, in the format that a bundle's page can parse."""
-    rows: list[Row] = [[pasting.SHEETS_WORD]]
+    rows: list[Row] = [[pasted_counts.SHEETS_WORD]]
     for answers, run in groupby(enumerate(questions, 1), key=lambda numbered: numbered[1].answers):
         rows += [["Fråga", *answers], *([f"{number}. {question.text}"] for number, question in run)]
     return rows

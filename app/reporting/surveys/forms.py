@@ -23,8 +23,9 @@ from app.kernel.http.forms import (
     coerce_id,
 )
 from app.kernel.text.cleaning import BULLET
-from app.reporting.surveys.domain import AskedQuestion, Group, catalogue, counting, pasting, seems_best_first
-from app.reporting.surveys.domain.counting import SHEETS, Counts
+from app.reporting.surveys.domain import AskedQuestion, Group, catalogue, pasted_counts, seems_best_first
+from app.reporting.surveys.domain import counts as count_rules
+from app.reporting.surveys.domain.counts import SHEETS, Counts
 from app.reporting.surveys.domain.wording import translation_field_name
 
 _MAX_COUNT = 100_000
@@ -212,9 +213,9 @@ class BundleForm(InlineConflictForm):
     @classmethod
     def for_group(cls, group: Group, questions: Sequence[AskedQuestion], stored_counts: Counts, version: int) -> Self:
         """Build the form for a group's questions, prefilled from a bundle's counts."""
-        empty = counting.build_zero_counts(group, questions)
-        labels = {SHEETS: (pasting.SHEETS_WORD,)} | {question.key: question.answers for question in questions}
-        counts = counting.merge_counts(empty, stored_counts)
+        empty = count_rules.build_zero_counts(group, questions)
+        labels = {SHEETS: (pasted_counts.SHEETS_WORD,)} | {question.key: question.answers for question in questions}
+        counts = count_rules.merge_counts(empty, stored_counts)
         fields: dict[str, Any] = {"genders": tuple(map(Gender, counts)), "questions": questions}
         for gender, rows in counts.items():
             fields[f"pasted-{gender}"] = PlainTextArea("Rader från Excel", plain="rows")
@@ -256,7 +257,7 @@ class BundleForm(InlineConflictForm):
                 field.errors = [PASTE_TOO_LONG]
                 continue
             try:
-                rows, unread = self.run_unlocked(pasting.parse_pasted_counts, field.data, self.questions)
+                rows, unread = self.run_unlocked(pasted_counts.parse_pasted_counts, field.data, self.questions)
             except DomainError as error:
                 field.errors = [format_error(error)]
                 continue
@@ -271,7 +272,7 @@ class BundleForm(InlineConflictForm):
         """Return whether the counts are consistent, setting an error on each row that is not."""
         counts = self.counts
         numbers = {question.key: number for number, question in enumerate(self.questions, 1)}
-        for gender, key in counting.find_invalid_rows(counts, self.questions):
+        for gender, key in count_rules.find_invalid_rows(counts, self.questions):
             gender_prefix = f"{GENDERS[Gender(gender)]}: " if gender in GENDERS else ""
             if sheets := counts[gender][SHEETS][0]:
                 problem = f"Fråga {numbers[key]} har {sum(counts[gender][key])} svar"

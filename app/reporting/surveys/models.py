@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
-from app.reporting.surveys.domain.counting import count_forms, max_web_answers
+from app.reporting.surveys.domain.counts import count_forms, max_web_answers
 
 _OWNED = "all, delete-orphan"
 

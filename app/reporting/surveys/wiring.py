@@ -6,12 +6,12 @@ from app.funding.initiatives.services import survey_links
 from app.kernel.core import errors
 from app.kernel.core.todo import tasks
 from app.reporting.surveys import domain, routes
-from app.reporting.surveys.routes import answering, links, questions
+from app.reporting.surveys.routes import links, questions, respondent_pages
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    app.register_blueprint(answering.pages)
+    app.register_blueprint(respondent_pages.pages)
     tasks.subscribe(routes.list_survey_tasks)
     survey_links.provide(links.list_links_to_hand_out)

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 from app.site.accessibility import domain, queries
 from app.site.accessibility.models import AccessibilityStatement
 
@@ -25,7 +25,7 @@ def save_statement(session: Session, *, actor: Actor, version: int, statement: d
     if stored is None:
         stored = AccessibilityStatement(id=1, **asdict(statement))
         session.add(stored)
-    elif editing.save(session, stored, asdict(statement), version=version, labels=_LABELS) is None:
+    elif edit_conflicts.save(session, stored, asdict(statement), version=version, labels=_LABELS) is None:
         return
     stored.updated_on = clock.today()
     session.flush()

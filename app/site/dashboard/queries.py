@@ -24,7 +24,7 @@ from app.kernel.core.actor import BOARD_ROLES, Actor, ComingSeat, is_auditor, is
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting

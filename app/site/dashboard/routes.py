@@ -21,7 +21,7 @@ from app.association.reminders.queries import list_sent_reminders
 from app.association.reminders.services import list_awaited_states
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.ledger.queries import read_standing
-from app.funding.preparation.services import calendar
+from app.funding.preparation.services.group_meeting import calendar
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature
@@ -33,12 +33,14 @@ from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download_xlsx, redirect_to
 from app.kernel.ops import startup
-from app.kernel.text.table_writer import to_xlsx
-from app.meetings.agenda.domain import STATE_WORDS, UNSENT, journey, replying
+from app.kernel.text.spreadsheets.table_writer import to_xlsx
+from app.meetings.agenda.domain import STATE_WORDS, UNSENT
+from app.meetings.agenda.domain.meeting import progress as progress_rules
+from app.meetings.agenda.domain.summons import replies as reply_rules
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
-from app.meetings.agenda.queries.replies import list_upcoming_replies
+from app.meetings.agenda.queries.summons.replies import list_upcoming_replies
 from app.meetings.minutes.policies import WRITE_MINUTES
-from app.meetings.minutes.queries.held import TimeAndPlace, map_time_and_place
+from app.meetings.minutes.queries.meeting_times import TimeAndPlace, map_time_and_place
 from app.meetings.reader import queries as reader
 from app.site.dashboard import domain, queries
 from app.site.dashboard.domain import effects
@@ -205,13 +207,13 @@ def _build_meeting_cards(
     is_member = not queries.is_office_or_auditor(actor)
     replies = list_upcoming_replies(session, day) if is_member else []
     answers_by_meeting_id = {
-        row.meeting_id: replying.describe_answer(row.answer) for row in replies if row.person_id == actor.person_id
+        row.meeting_id: reply_rules.describe_answer(row.answer) for row in replies if row.person_id == actor.person_id
     }
     cards = []
     for meeting in meetings:
         has_papers = is_member and actor.may(READ_AGENDA, meeting) and meeting.state not in UNSENT
         is_adjourned = (meeting.hours.get_resumption_day(day) or day) > day
-        can_be_led = is_member and journey.can_be_led(meeting.state, meeting.held_on, day) and not is_adjourned
+        can_be_led = is_member and progress_rules.can_be_led(meeting.state, meeting.held_on, day) and not is_adjourned
         card = MeetingCard(
             day=meeting.hours.get_next_day(day),
             starts_at=meeting.starts_at,

@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.core.limits import DAY, Limit
-from app.kernel.text.emails import Message, quoting
-from app.kernel.text.sensitive import SensitiveFinding, list_numbers_and_masks
+from app.kernel.text.emails import Message, quotations
+from app.kernel.text.sensitive_content import SensitiveFinding, list_numbers_and_masks
 from app.kernel.text.swedish import join_words, pluralize
 
 SEND_MESSAGES = permission("messages.send", is_office)
@@ -69,7 +69,7 @@ class Answered:
         subject = self.letter.subject
         if not subject or list_numbers_and_masks(subject):
             return "Svar på ditt meddelande"
-        return (subject if quoting.is_reply_subject(subject) else f"Sv: {subject}")[:MAX_SUBJECT_LENGTH]
+        return (subject if quotations.is_reply_subject(subject) else f"Sv: {subject}")[:MAX_SUBJECT_LENGTH]
 
     @property
     def thread(self) -> str:

@@ -18,7 +18,7 @@ from app.kernel.text.swedish import pluralize
 from app.site.messages import queries, services
 from app.site.messages.domain import SEND_MESSAGES, Audience
 from app.site.messages.forms import MessageForm
-from app.site.messages.services import answers, audiences, enclosing
+from app.site.messages.services import answers, attachments, audiences
 
 pages = Blueprint("messages", __name__, url_prefix="/meddelande")
 
@@ -76,7 +76,7 @@ def _write(load_audience: Callable[..., Audience], origin: str, back: str) -> Vi
             load_audience = partial(load_audience, typed_address=form.other_address.data or "")
         values = form.service_kwargs
         with db.reading_ahead() as reading:
-            enclosing.screen_ahead(reading, audience.case_id, values["enclosures"])
+            attachments.screen_ahead(reading, audience.case_id, values["enclosures"])
         sent = form.run_for_result(services.send_message, actor=require_actor(), load_audience=load_audience, **values)
         if not form.summary_errors:
             flash(*_describe_outcome(sent))

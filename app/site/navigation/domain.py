@@ -16,7 +16,7 @@ from collections.abc import Iterable, Sequence
 from difflib import get_close_matches
 from typing import NamedTuple
 
-from app.kernel.text.lemmas import find_inside, stem, tokenize
+from app.kernel.text.search_keys import find_inside, stem, tokenize
 
 # How well a word matches, where another form of the word itself is 1.
 _SYNONYM, _NEAR_SPELLING, _PART, _IN_TEXT = 0.85, 0.8, 0.6, 0.4

@@ -17,12 +17,12 @@ from app.association.register.domain.wording import format_as_subclause
 from app.association.register.models import RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries.appeals import has_meeting_appeals
-from app.decisions.matters.queries.shared import holds_record
+from app.decisions.matters.queries.shared_paragraphs import holds_record
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import is_currently_published
 from app.funding.applications import domain
-from app.funding.applications.domain.changes import get_topic_words
+from app.funding.applications.domain.grant_changes import get_topic_words
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import ADDS_TIME, TOPIC
 from app.funding.rulings.domain.open_data import PublicGrant
@@ -30,7 +30,7 @@ from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries.open_data import list_public_grants
 from app.kernel.database import db, secrecy
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import MinutesVersion, Paragraph
@@ -68,12 +68,12 @@ class AwardRow(NamedTuple):
     def award(self) -> Award:
         """Return the public view of the outcome, with personnummer masked."""
         return Award(
-            sensitive.mask_personal_numbers(self.name),
-            sensitive.mask_personal_numbers(self.former_owner or self.organisation),
+            sensitive_content.mask_personal_numbers(self.name),
+            sensitive_content.mask_personal_numbers(self.former_owner or self.organisation),
             self.outcome,
             self.granted_ore,
             0 if self.is_board_initiated else self.applied_ore,
-            sensitive.mask_personal_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
+            sensitive_content.mask_personal_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
             self.change,
             "" if self.outcome in domain.GRANTED else format_as_subclause(self.reasons or ""),
             is_corrected=self.corrected_at is not None,

@@ -18,12 +18,12 @@ from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.queries import filter_returned
 from app.association.personal_links.services import Holder, LinkKind
 from app.decisions.notice_board import queries as notice_board
-from app.decisions.notice_board.services.proving import get_board_url
+from app.decisions.notice_board.services.proofs import get_board_url
 from app.kernel.core import clock, settings
 from app.kernel.core.errors import DomainError, LimitReached
 from app.kernel.database import db, write_lock
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 from app.site.public import domain, queries
 from app.site.public.models import Subscription
 

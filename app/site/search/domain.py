@@ -7,8 +7,8 @@ from enum import IntEnum, StrEnum
 from typing import Any, NamedTuple
 
 from app.kernel.text.cleaning import SEARCH_FOLDING, clean_text, remove_unprintable
-from app.kernel.text.lemmas import CONJUNCTIONS, WordToken, find_matches, tokenize
-from app.kernel.text.sensitive import MASKED, mask_personal_numbers, personal_number_spans
+from app.kernel.text.search_keys import CONJUNCTIONS, WordToken, find_matches, tokenize
+from app.kernel.text.sensitive_content import MASKED, mask_personal_numbers, personal_number_spans
 
 
 class Kind(StrEnum):

@@ -24,7 +24,7 @@ from app.kernel.http import rate_limits
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
-from app.kernel.text.lemmas import WordToken, tokenize
+from app.kernel.text.search_keys import WordToken, tokenize
 from app.site.navigation.routes import Link, find_links, get_index
 from app.site.public.routes import list_announced_grants
 from app.site.search import queries, services

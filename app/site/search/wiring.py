@@ -30,16 +30,16 @@ def init_app(app: Flask) -> None:
 def read_files() -> bool:
     """Worker step: index the text of one file."""
     # Imported lazily: only the worker needs the file parsers, and they use a lot of memory.
-    from app.site.search.services import reading  # noqa: PLC0415
+    from app.site.search.services import file_indexer  # noqa: PLC0415
 
-    return reading.read_next_file()
+    return file_indexer.read_next_file()
 
 
 def read_scans() -> bool:
     """Worker step: index one scanned page. It has its own thread, so that text never waits."""
-    from app.site.search.services import reading  # noqa: PLC0415
+    from app.site.search.services import file_indexer  # noqa: PLC0415
 
-    return reading.read_next_scan()
+    return file_indexer.read_next_scan()
 
 
 _REPORT_EVERY = 20
@@ -49,12 +49,12 @@ commands = AppGroup("search", help="Manage the search index.")
 @commands.command("fill")
 def fill() -> None:
     """Index everything that is missing, and retry files that could not be read."""
-    from app.site.search.services import reading  # noqa: PLC0415
+    from app.site.search.services import file_indexer  # noqa: PLC0415
 
     click.echo(f"Sökningen har gått igenom {services.backfill()} poster som inte var med.")
     with db.new_transaction() as session:
         files.retry_failed(session)
-    for label, step in (("Filer", reading.read_next_file), ("Skannade sidor", reading.read_next_scan)):
+    for label, step in (("Filer", file_indexer.read_next_file), ("Skannade sidor", file_indexer.read_next_scan)):
         count = 0
         while step():
             count += 1

@@ -13,7 +13,7 @@ const MAX_HTML_LENGTH = 10_000_000;
 const [MAX_COLUMNS, MAX_CELLS] = [30, 5000]; // as in app/kernel/http/rich_text_field.py
 const ADVICE = "Dela upp den eller lägg den som bilaga.";
 
-/** Counts as app/kernel/text/stored_text.py does: the labels of a list take no room. */
+/** Counts as app/kernel/text/rich/stored_text.py does: the labels of a list take no room. */
 const countCharacters = (blocks) =>
   formatWords(blocks.map((block) => (block.type === "point" ? { ...block, type: "paragraph" } : block))).length;
 

@@ -1,5 +1,5 @@
 /**
- * Converts the editor's tree to plain text and back, as app/kernel/text/rich_text.py does. Nodes here are
+ * Converts the editor's tree to plain text and back, as app/kernel/text/rich/rich_text.py does. Nodes here are
  * ProseMirror's JSON, so that nothing in this module needs the library.
  */
 import { unquoteCells } from "../core/clipboard.js";
@@ -104,7 +104,7 @@ function isLabelled(row) {
 }
 
 /**
- * Divides lines with tabs into tables and the lists beside them, as app/kernel/text/notation.py does.
+ * Divides lines with tabs into tables and the lists beside them, as app/kernel/text/rich/notation.py does.
  * @param {string[]} lines
  * @returns {string[][]}
  */

@@ -1,5 +1,5 @@
 /**
- * What running text can hold: the Word engine's blocks and no more (app/kernel/text/editor_tree.py).
+ * What running text can hold: the Word engine's blocks and no more (app/kernel/text/rich/editor_tree.py).
  * The parse rules read only what the editor itself has copied; office-html.js reads everything else.
  */
 import { isPrintableLink } from "../core/clipboard.js";

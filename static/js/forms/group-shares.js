@@ -1,6 +1,6 @@
 /**
  * At a group's meeting, counts the money left and words each att-sats while amounts are typed. The server does the
- * same on every load (app/funding/applications/domain/shares.py), and only its result is stored.
+ * same on every load (app/funding/applications/domain/group_amounts.py), and only its result is stored.
  */
 import { closestTo, query, queryAll } from "../core/dom.js";
 import { formatKronor, parseOre } from "./budget-balance.js";

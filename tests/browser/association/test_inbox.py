@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.association.inbox.models import MailboxCursor
 from app.association.inbox.queries import count_messages
-from app.association.inbox.services import fetching
+from app.association.inbox.services import fetch_job
 from app.association.organisation.queries import get_association
 from app.association.register.models import Record
 from app.config import ImapSettings
@@ -93,7 +93,7 @@ def test_thirty_messages_take_at_most_fifty_presses(app, open_house, enter, cloc
             post = list_mornings_post(session.scalars(select(OutboxMessage).order_by(OutboxMessage.id)).all())
         for number, (_, content) in enumerate(post):
             mailbox.deliver(content, kernel_clock.now() - timedelta(minutes=60 - number))
-        while fetching.fetch_batch(mailbox.settings):
+        while fetch_job.fetch_batch(mailbox.settings):
             pass
     office = house.visitor()
     page = office.page

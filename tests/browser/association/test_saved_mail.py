@@ -7,7 +7,7 @@ from app.association.register.services import cases as register_cases
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.meetings.agenda.models import Annex
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.browser.counting import Counter
 from tests.factories import meetings, saved_mail
 from tests.factories.people import create_world

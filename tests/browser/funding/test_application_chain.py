@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.seed_applications import SeedInitiative, build_answers
 from app.devtools.seed_files import one_page_pdf
-from app.funding.applications.domain.tailoring import TailoredForm, find_section
+from app.funding.applications.domain.call_form import TailoredForm, find_section
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts, agenda
 from tests.browser.filling import fill_form

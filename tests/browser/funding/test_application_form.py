@@ -17,7 +17,7 @@ from app.funding.applications.models import Application, Collaborator
 from app.funding.applying.services import drafts
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from app.kernel.text.rich_text import format_words
+from app.kernel.text.rich.rich_text import format_words
 from tests.browser.acts import SAVED
 from tests.browser.test_pasting import PASTE
 from tests.support.browser import HEIGHT, WIDTHS

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from app.funding.applications.models import Application
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import create_application_in_preparation
-from tests.integration.funding.preparation.test_opinion_links import list_links, mark_case
+from tests.integration.funding.preparation.test_personal_links import list_links, mark_case
 
 pytestmark = pytest.mark.usefixtures("clock")
 REASON = "Hyran är för hög."

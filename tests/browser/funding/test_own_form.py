@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, list_sections
+from app.funding.applications.domain.call_form import FormPreset, build_preset_form, list_sections
 from tests.browser import acts
 from tests.browser.filling import fill_page
 from tests.browser.test_pasting import PASTE

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.funding.applications.domain import ApplicationState, Stance
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from tests.factories.applications import create_application
 from tests.factories.people import actor_for, create_world
 from tests.integration.funding.preparation.preparing_acts import (

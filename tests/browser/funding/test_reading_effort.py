@@ -4,12 +4,12 @@ import pytest
 from playwright.sync_api import expect
 from sqlalchemy.orm import Session
 
-from app.funding.preparation.services import requests
+from app.funding.preparation.services.opinions import opinion_requests
 from tests.browser.counting import Counter
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import get_latest_round
-from tests.integration.funding.preparation.test_opinion_links import list_links
-from tests.integration.funding.preparation.test_reading import GUN, NAMES, create_in_round
+from tests.integration.funding.preparation.test_application_page import GUN, NAMES, create_in_round
+from tests.integration.funding.preparation.test_personal_links import list_links
 
 pytestmark = [pytest.mark.usefixtures("clock"), pytest.mark.thorough(reason="it counts clicks along a journey")]
 HIDDEN_ANSWERS = """() => [...document.querySelectorAll("[id^=del-] :is(p, td, dd)")]
@@ -20,7 +20,7 @@ def load_round(session: Session) -> None:
     world = create_world(session, logins=False)
     world.group_users[0].person.email = GUN
     applications = [create_in_round(session, world, name) for name in NAMES]
-    requests.request_opinions(session, [get_latest_round(session, application) for application in applications])
+    opinion_requests.request_opinions(session, [get_latest_round(session, application) for application in applications])
 
 
 @pytest.mark.parametrize(("width", "allowed"), [(1280, 6), (320, 9)])

@@ -12,13 +12,13 @@ from app.documents.files.domain import DOCX
 from app.funding.applications.domain import RECEIVED_TITLE
 from app.funding.applications.models import Opinion
 from app.funding.applications.services import attach_file
-from app.funding.preparation.services import summoning
+from app.funding.preparation.services.group_meeting import send_summons
 from app.kernel.mail.outbox import OutboxMessage
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import director_actor, get_latest_round
+from tests.integration.funding.preparation.test_application_page import GUN, NAMES, create_in_round
 from tests.integration.funding.preparation.test_one_summons import build_word_file
-from tests.integration.funding.preparation.test_reading import GUN, NAMES, create_in_round
-from tests.integration.funding.preparation.test_summoning import find_link
+from tests.integration.funding.preparation.test_send_summons import find_link
 
 pytestmark = pytest.mark.usefixtures("clock")
 
@@ -36,7 +36,7 @@ def load_summoned_meeting(session: Session) -> None:
         )
     meeting = get_latest_round(session, application).meeting
     meeting.starts_at, meeting.ends_at = time(9), time(11)
-    summoning.send_summons(session, actor=actor, meeting_id=meeting.id)
+    send_summons.send_summons(session, actor=actor, meeting_id=meeting.id)
 
 
 def test_three_word_applications_are_read_on_a_phone_without_a_download(open_house, db_session):

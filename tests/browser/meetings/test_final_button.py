@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from app.funding.applications.domain import ApplicationState
 from app.kernel.core.actor import Role
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.browser.meetings.test_replying import get_user
 from tests.factories import cycle
 from tests.factories import meetings as make

@@ -17,10 +17,10 @@ from app.association.accounts.models import Person
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.queries import get_meeting_on
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.domain.terms import MotionKind
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
 from tests.browser import hard_play
 from tests.browser.acts import SAVED, House, Look, Visitor
 from tests.browser.keys import Keys
@@ -37,7 +37,7 @@ MORNING = f"{DAY}T09:00"
 def load_opened_meeting(session: Session) -> None:
     """Load the meeting when it has just been opened."""
     play = hard_meeting.plan_meeting(session, create_world(session))
-    play.do(summoning.send_summons, after_version=0, late_accepted=True)
+    play.do(send_summons.send_summons, after_version=0, late_accepted=True)
     play.do(open_meeting)
 
 

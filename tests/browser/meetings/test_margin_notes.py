@@ -5,7 +5,7 @@ from itertools import pairwise
 from playwright.sync_api import expect
 
 from app.kernel.core.actor import Role
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.browser.meetings.test_phone import measure
 from tests.factories import meetings as make
 from tests.factories.people import create_world

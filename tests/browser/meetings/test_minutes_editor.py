@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.meetings.minutes import queries
-from app.meetings.minutes.services import session as session_services
+from app.meetings.minutes.services.lifecycle import open_and_close
 from tests.browser.acts import SAVED
 from tests.factories import seed_minutes_play
 
@@ -25,7 +25,7 @@ def open_meeting(session: Session) -> None:
     meeting = seed_minutes_play.plan_meeting(cast)
     seed_minutes_play.mark_summoned(cast, meeting)
     seed_minutes_play.add_late_items(cast, meeting)
-    session_services.open_meeting(session, actor=cast.director, meeting=meeting)
+    open_and_close.open_meeting(session, actor=cast.director, meeting=meeting)
     seed_minutes_play.mark_attendance(cast, meeting)
 
 

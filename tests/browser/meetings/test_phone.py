@@ -11,7 +11,8 @@ from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries
-from app.meetings.agenda.services import agenda, by_link
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import personal_links
 from tests.browser.meetings.test_replying import DAY, HELD, get_user
 from tests.browser.test_journeys import load_frozen_minutes
 from tests.factories import cycle
@@ -50,7 +51,7 @@ def assert_all_steps_are_in_one_row(page):
 def test_the_link_opens_at_the_agenda_and_an_annex_in_place(live_server, clock, app, open_page, axe):
     page = open_page(live_server(load_summons_with_a_change))
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        link, *_ = by_link.map_personal_links(session, queries.get_meeting_on(session, HELD)).values()
+        link, *_ = personal_links.map_personal_links(session, queries.get_meeting_on(session, HELD)).values()
 
     for screen in SCREENS:
         open_on(page, screen, urlsplit(link).path)

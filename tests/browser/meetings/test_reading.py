@@ -16,16 +16,19 @@ from app.association.organisation.models import Seat
 from app.devtools.seed_files import one_page_pdf
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, WithdrawnAnnex
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import agenda, annexes, planning, summoning
+from app.meetings.agenda.queries.items.agenda import list_item_entities
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.reader.models import PrivateNote
 from app.meetings.reader.routes import file_texts
 from tests.browser import acts
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 from tests.support import browser
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 pytestmark = pytest.mark.thorough(reason="each test saves a meeting's papers in a new browser")
 
@@ -66,7 +69,9 @@ def load_board_with_papers(session: Session, papers: Sequence[tuple[str, bytes]]
         )
         if number <= len(papers):
             name, content = papers[number - 1]
-            annexes.add_annex(session, actor=actor, meeting=meeting, item_id=item.id, filename=name, content=content)
+            annex_files.add_annex(
+                session, actor=actor, meeting=meeting, item_id=item.id, filename=name, content=content
+            )
     make.send_summons(session, world, meeting, link=f"https://klubba.example{DAY}")
 
 
@@ -92,8 +97,10 @@ def change_item_and_resend_summons(app: Any, **values: Any) -> None:
         for name, value in values.items():
             setattr(item, name, value)
         session.flush()
-        newest = sending.find_last_summons(session, meeting.id)
-        summoning.send_summons(session, actor=None, meeting=meeting, after_version=newest.version, late_accepted=True)
+        newest = deliveries.find_last_summons(session, meeting.id)
+        send_summons.send_summons(
+            session, actor=None, meeting=meeting, after_version=newest.version, late_accepted=True
+        )
         session.commit()
 
 

@@ -16,11 +16,11 @@ from app.documents.files.services.templates import load_sample
 from app.documents.kinds import ANSOKAN, GRUPPRAPPORT, RAPPORT
 from app.funding.applications.queries import list_submissions
 from app.funding.applying.documents import rebuild_submission_context
-from app.funding.preparation.services import agenda as placing
-from app.funding.preparation.services import briefs
+from app.funding.preparation.services.board import agenda as placing
+from app.funding.preparation.services.board import briefs
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import annexes
+from app.meetings.agenda.queries.items.agenda import list_item_entities
+from app.meetings.agenda.services.annexes import annex_files
 from tests.browser.meetings.test_reading import DAY, HELD, PAGE, READY, get_user, list_paper_caches
 from tests.factories import board
 from tests.factories import meetings as make
@@ -52,11 +52,11 @@ def load_three_applications(session: Session) -> None:
         submitted = files.render_and_store(session, ANSOKAN, context, actor=actor, filename="Ansökan.docx")
         brief = briefs.make_brief(session, actor=actor, application_id=application.id)
         papers = [(f"Beredningsunderlag, {name}", brief.id, ""), (f"Ansökan, {name}", submitted.id, "")]
-        annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+        annex_files.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     for kind in (GRUPPRAPPORT, RAPPORT):
         file = files.render_and_store(session, kind, load_sample(kind), actor=actor, filename="Rapport.docx")
         papers = [(kind.title, file.id, "")]
-        annexes.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+        annex_files.attach_stored_files(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
     make.send_summons(session, world, meeting, link=f"https://klubba.example{DAY}")
 
 

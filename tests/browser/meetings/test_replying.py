@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.meetings.agenda import queries
-from app.meetings.agenda.services import replying
+from app.meetings.agenda.services.summons import replies
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -47,7 +47,7 @@ def build_reply_path(app: Any, name: str) -> str:
     with app.app_context(), Session(app.extensions["engine"]) as session:
         person = session.scalars(select(Person).where(Person.given_name == name)).one()
         meeting = queries.get_meeting_on(session, HELD)
-        return f"/sammantraden/svar/{replying.build_reply_key(meeting.id, person.id, HELD)}"
+        return f"/sammantraden/svar/{replies.build_reply_key(meeting.id, person.id, HELD)}"
 
 
 @pytest.mark.parametrize("javascript", [True, False])

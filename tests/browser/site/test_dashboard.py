@@ -12,7 +12,7 @@ from app.decisions.assignments.models import Commission
 from app.kernel.core.actor import Role
 from app.kernel.health import heartbeat
 from app.kernel.health.conditions import CheckResult, HealthState
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.browser.looks import PageChecker
 from tests.factories import cycle
 from tests.factories.people import create_world
@@ -36,7 +36,7 @@ def load_late_commissions(session: Session) -> None:
     paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[-1]
     commission_fields = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
     services.give_commission(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, **commission_fields)
-    version = freezing.freeze_minutes(session, actor=actor, meeting=meeting)
+    version = minutes_lock.freeze_minutes(session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.flush()

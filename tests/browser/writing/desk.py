@@ -14,7 +14,7 @@ from playwright.sync_api import Error, Page
 
 from app.devtools.demo.people import load_association
 from app.kernel.database import engines
-from app.meetings.minutes.services import session as session_services
+from app.meetings.minutes.services.lifecycle import open_and_close
 from tests.factories import seed_minutes_play, seed_summons
 from tests.support.paper import confirm_attendance, decline_follow_up
 
@@ -67,7 +67,7 @@ def load_two_meetings(session):
     cast = load_association(session)
     meeting = seed_minutes_play.plan_meeting(cast)
     seed_minutes_play.mark_summoned(cast, meeting)
-    session_services.open_meeting(session, actor=cast.director, meeting=meeting)
+    open_and_close.open_meeting(session, actor=cast.director, meeting=meeting)
     seed_minutes_play.mark_attendance(cast, meeting)
     seed_summons.plan_meeting(session, actor=cast.director, body_id=cast.board.id)
 

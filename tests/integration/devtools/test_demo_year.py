@@ -19,7 +19,7 @@ from app.documents.sealing.services.export_job import run_next_export
 from app.kernel.core.actor import Role
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
-from app.reporting.annual_report.services import writing
+from app.reporting.annual_report.services import drafts
 from tests.integration.documents.pdf.test_archival import list_conformance_failures
 
 
@@ -56,7 +56,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     director = build_actor(
         db_session.scalars(select(Person).filter_by(email="helena@klubba.example")).one(), Role.DIRECTOR
     )
-    this_year = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2026)
+    this_year = drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2026)
     (granted,) = (table for table in services.build_draft(db_session, this_year).tables if table.key == "commitments")
     assert (granted.rows[0].label, granted.rows[0].cells[0].value) == ("För 2027", 600_000_00)
 

@@ -9,7 +9,7 @@ from app.association.accounts.forms import ForgottenPasswordForm, InviteAllForm,
 from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import pages, redirect_within_site
 from app.association.accounts.services import PersonFacts
-from app.association.accounts.services.matching import list_address_holders
+from app.association.accounts.services.person_lookup import list_address_holders
 from app.association.bounces.services import RESEND_OFFER, has_mail_to_resend
 from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock

@@ -24,7 +24,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 from app.kernel.database.db import Base
 from app.kernel.mail import outbox
 
@@ -84,7 +84,7 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
     _require_family_name(facts)
     person = queries.get_person_entity(session, person_id)
     old_name = person.name
-    changes = editing.save(session, person, asdict(facts), version=version, labels=_LABELS)
+    changes = edit_conflicts.save(session, person, asdict(facts), version=version, labels=_LABELS)
     if changes is None:
         return
     person.sort_key = domain.sort_key(facts.family_name, facts.given_name)

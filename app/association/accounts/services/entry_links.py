@@ -17,7 +17,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import absolute_url
-from app.kernel.mail.templating import render_text
+from app.kernel.mail.templates import render_text
 
 PATH = "/svara/konto"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts

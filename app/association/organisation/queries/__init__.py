@@ -21,7 +21,7 @@ from app.kernel.core import clock
 from app.kernel.core.features import Feature
 from app.kernel.database import db, memo
 from app.kernel.database.db import Base
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 
 class PageHead(NamedTuple):

@@ -9,12 +9,12 @@ from sqlalchemy import ColumnElement, ColumnExpressionArgument, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import Person, User
-from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.domain.departures import Outcome
 from app.association.organisation.models import Departure, Handover
 from app.association.organisation.queries.last_days import holds_seat_after
 from app.kernel.core import clock
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 
 def has_left(person_id: ColumnExpressionArgument[Any], today: date) -> ColumnElement[bool]:

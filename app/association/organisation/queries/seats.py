@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
 from app.association.organisation import domain
-from app.association.organisation.domain import BodyKind, PartyType, staffing
+from app.association.organisation.domain import BodyKind, PartyType, staff_warnings
 from app.association.organisation.domain.seats import SeatFacts
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import not_ended_before
@@ -21,7 +21,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, ComingSeat, Role
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text.swedish import format_day
 
 
@@ -188,7 +188,7 @@ def _select_governing_seats(*, day: date) -> Statement:
 def find_last_staffed_day(seats: Sequence[SeatWithAccount], today: date) -> date:
     """Return the last day before the office is first without anybody who can log in."""
     staff = (seat for seat in seats if seat.role in OFFICE_ROLES and seat.has_account)
-    return staffing.find_last_unbroken_day(staff, today)
+    return staff_warnings.find_last_unbroken_day(staff, today)
 
 
 def find_last_staffed_day_without(session: Session, person_id: int, today: date) -> date | None:
@@ -196,7 +196,7 @@ def find_last_staffed_day_without(session: Session, person_id: int, today: date)
     seats = list_governing_seats(session, today)
     before = find_last_staffed_day(seats, today)
     after = find_last_staffed_day([seat for seat in seats if seat.person_id != person_id], today)
-    return after if staffing.empties_office(before=before, after=after, today=today) else None
+    return after if staff_warnings.empties_office(before=before, after=after, today=today) else None
 
 
 def list_seats_outside_bodies(session: Session) -> list[SeatRow]:

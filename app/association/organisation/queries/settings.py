@@ -27,7 +27,7 @@ from app.association.organisation.domain.board_size import (
 from app.association.organisation.models import Body, MemberOrganisation, Seat, Setting
 from app.kernel.core import clock
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 _SETTINGS_COLUMNS: dict[str, Any] = {
     "name": sa.Text,

@@ -14,7 +14,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.routes import redirect_within_site, start_session
 from app.association.accounts.services import PersonFacts, sessions
 from app.association.organisation import domain, forms, queries
-from app.association.organisation.domain import staffing
+from app.association.organisation.domain import staff_warnings
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.offices import covers
@@ -34,7 +34,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.addresses import save_addresses
 from app.association.organisation.services.features import choose_features
-from app.association.organisation.services.stepping_in import list_offers
+from app.association.organisation.services.seat_takeover import list_offers
 from app.config import COMMAND
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -103,7 +103,7 @@ def _list_missing_links(
     for shortcoming in shortcomings:
         leaving = shortcoming.leaver_id and url_if_allowed("association.last_day", person_id=shortcoming.leaver_id)
         links.append(PanelLink(shortcoming.text, leaving or places[shortcoming.place], kind="warning"))
-    if staffing.have_auditors_resigned(seat_queries.list_seats_outside_bodies(session), clock.today()):
+    if staff_warnings.have_auditors_resigned(seat_queries.list_seats_outside_bodies(session), clock.today()):
         links.append(PanelLink("Förbundet saknar revisor.", url_for("association.office"), kind="warning"))
     return links
 
@@ -497,10 +497,10 @@ def _list_shortcoming_tasks(shortcomings: Sequence[Shortcoming]) -> Iterator[Tas
 def _list_staffing_tasks(seats: Sequence[seat_queries.SeatWithAccount], today: date) -> Iterator[Task]:
     href = url_for("association.office")
     last_day = seat_queries.find_last_staffed_day(seats, today)
-    if today <= last_day < today + staffing.NOTICE:
+    if today <= last_day < today + staff_warnings.NOTICE:
         rule = f"efter den {format_day(last_day)} kan ingen logga in och sköta förbundet"
         yield Task(text="Ge någon ett uppdrag på kansliet och ett konto", href=href, due=today, rule=rule)
-    if staffing.have_auditors_resigned(seats, today):
+    if staff_warnings.have_auditors_resigned(seats, today):
         yield Task(text="Begär att en ny revisor utses", href=href)
 
 

@@ -5,7 +5,7 @@ from app.association.organisation.forms.board_size import BoardSizeForm, Steppin
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services.board_size import confirm_board_seats
-from app.association.organisation.services.stepping_in import step_in
+from app.association.organisation.services.seat_takeover import step_in
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
-from app.association.accounts.services.matching import match_typed_person
+from app.association.accounts.services.person_lookup import match_typed_person
 from app.association.organisation import domain, forms, queries
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.organisation.domain.offices import covers
@@ -21,7 +21,7 @@ from app.association.organisation.forms.addresses import (
     create_address_fields,
     read_addresses,
 )
-from app.association.organisation.forms.leaving import (
+from app.association.organisation.forms.departures import (
     create_later_seats_field,
     create_stepping_in_field,
     describe_coming_seats,
@@ -31,11 +31,11 @@ from app.association.organisation.models import Body, MemberOrganisation, Notice
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
-from app.association.organisation.services import closing, duties, leaving, notice_boards, numbering, succession
+from app.association.organisation.services import body_closure, departures, duties, notice_boards, numbering, succession
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services import seats as seat_services
 from app.association.organisation.services.addresses import save_addresses
-from app.association.organisation.services.stepping_in import propose_substitute_for_leaver
+from app.association.organisation.services.seat_takeover import propose_substitute_for_leaver
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database import db
@@ -147,7 +147,7 @@ def edit_body(body_id: int) -> ViewResponse:
     form = forms.BoardForm(obj=stored_body) if is_board else forms.BodyForm(obj=stored_body)
     if form.validate_on_submit():
         values = {"kind": stored_body.kind, "ended_on": None, **form.service_kwargs}
-        if form.run_service(closing.save_body, actor=require_actor(), body_id=body_id, **values):
+        if form.run_service(body_closure.save_body, actor=require_actor(), body_id=body_id, **values):
             message = "Styrelsen är sparad." if is_board else "Organet är sparat."
             if stored_body.ended_on:
                 message += f" Uppdragen gäller längst till {stored_body.ended_on}, och senare möten är inställda."
@@ -155,8 +155,8 @@ def edit_body(body_id: int) -> ViewResponse:
     return form.render(
         "association/organisation/body_form.html",
         stored=stored_body,
-        seats=closing.list_seats_after(db.session(), body_id, clock.today()),
-        work=closing.load_open_work(db.session(), require_actor(), stored_body),
+        seats=body_closure.list_seats_after(db.session(), body_id, clock.today()),
+        work=body_closure.load_open_work(db.session(), require_actor(), stored_body),
     )
 
 
@@ -365,7 +365,7 @@ def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse
         defaults["person_id"] = request.args.get("person", type=int)
     substitute = _find_substitute(stored) if stored else None
     fields: dict[str, Any] = {}
-    if later_seats := leaving.list_later_seats(session, stored) if stored else []:
+    if later_seats := departures.list_later_seats(session, stored) if stored else []:
         fields["later_seats"] = create_later_seats_field(later_seats)
     if substitute is not None:
         # Not ticked: a seat is also ended to give its holder another.
@@ -395,7 +395,7 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: seat_services.Se
         stored.valid_to or date.max
     )
     substitute_name = form.run_for_result(
-        _with_room(form, leaving.save_seat, is_new=stored.role is Role.SUBSTITUTE),
+        _with_room(form, departures.save_seat, is_new=stored.role is Role.SUBSTITUTE),
         seat_id=stored.id,
         values=values,
         steps_in="steps_in" in form and form["steps_in"].data,
@@ -406,7 +406,7 @@ def _save_seat(form: Form, place: _Place, stored: Seat, values: seat_services.Se
     message = "Uppdraget är sparat."
     if substitute_name:
         message += f" {substitute_name} träder in som ledamot."
-    if ends_earlier and (later_seats := leaving.list_later_seats(db.session(), stored)):
+    if ends_earlier and (later_seats := departures.list_later_seats(db.session(), stored)):
         flash(f"{stored.person.name} är fortfarande registrerad som {describe_coming_seats(later_seats)}.", "warning")
     if ends_earlier and values.valid_to and _needs_handover(values.person_id, values.valid_to):
         message += " Här är det som personen fortfarande står för."
@@ -420,7 +420,7 @@ def _needs_handover(person_id: int, last_day: date) -> bool:
     """Not for somebody who goes straight on to a new seat, or whose handover is recorded for another day."""
     session = db.session()
     first_days = {seat.valid_from for seat in seat_queries.list_person_seats(session, person_id)}
-    if last_day + timedelta(days=1) in first_days or leaving.find_conflicting_day(session, person_id, last_day):
+    if last_day + timedelta(days=1) in first_days or departures.find_conflicting_day(session, person_id, last_day):
         return False
     return bool(duties.list_open_duties(session, person_id, last_day))
 

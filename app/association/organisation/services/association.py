@@ -24,7 +24,7 @@ from app.association.register.domain import check_case_pattern
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 
 _record_audit = audit_log.Recorder("association")
 
@@ -113,7 +113,7 @@ def edit_association(session: Session, *, actor: Actor, version: int, facts: Ass
     """
     facts = _normalize_facts(facts)
     association = queries.get_association(session)
-    changes = editing.save(session, association, asdict(facts), version=version, labels=_LABELS)
+    changes = edit_conflicts.save(session, association, asdict(facts), version=version, labels=_LABELS)
     if changes is not None:
         _record_audit(session, actor, association, "edit", "ändrade förbundets uppgifter", **changes)
 

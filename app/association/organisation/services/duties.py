@@ -14,7 +14,7 @@ from typing import Any, NamedTuple, Protocol
 from sqlalchemy import ColumnElement, Row, Select, exists, false, func, literal, or_, select, true, union_all
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.domain.departures import Outcome
 from app.association.organisation.models import Departure, Handover, Seat
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries.last_days import LAST_DAY
@@ -22,7 +22,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.panels import PanelLink
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 _NO_END = literal(date.max)
 HELD = "held"

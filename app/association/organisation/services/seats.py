@@ -12,9 +12,9 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
-from app.association.accounts.services.matching import find_or_create_person
+from app.association.accounts.services.person_lookup import find_or_create_person
 from app.association.organisation import domain, models, queries
-from app.association.organisation.domain import staffing
+from app.association.organisation.domain import staff_warnings
 from app.association.organisation.domain.seats import SeatFacts, check_seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.changes import apply_changes
@@ -111,7 +111,7 @@ def _require_office_staff(session: Session, staffed_until: date, field: str | No
     today = clock.today()
     if not seat_queries.list_office_seats(session, today):
         raise DomainError("association.nobody_left", field=field)
-    if staffing.empties_office(before=staffed_until, after=_find_last_staffed_day(session), today=today):
+    if staff_warnings.empties_office(before=staffed_until, after=_find_last_staffed_day(session), today=today):
         raise DomainError("association.nobody_left_soon", field=field)
 
 

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services import PersonFacts, matching
+from app.association.accounts.services import PersonFacts, person_lookup
 from app.association.organisation import models, queries
 from app.association.organisation.domain import COMMITTEES, ROLE_WORDS, terms
 from app.association.organisation.domain.seats import MOST_HOLDERS
@@ -127,7 +127,9 @@ def _appoint(
     try:
         if isinstance(person, PersonFacts):
             answer = appointment.same_as
-            person = matching.find_or_create_person(session, actor=actor, facts=person, answer=answer, is_typed=True)
+            person = person_lookup.find_or_create_person(
+                session, actor=actor, facts=person, answer=answer, is_typed=True
+            )
         values = SeatValues(
             person,
             appointment.role,
@@ -139,7 +141,7 @@ def _appoint(
         _refuse_duplicate(values, unsaved)
         return add_seat(session, actor=actor, values=values)
     except DomainError as error:
-        name = error.field if error.field in {"role", matching.FIELD} else "person"
+        name = error.field if error.field in {"role", person_lookup.FIELD} else "person"
         error.field = f"{appointment.place.key}-{name}"
         raise
 

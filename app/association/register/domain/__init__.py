@@ -18,8 +18,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.cleaning import fold_for_search
-from app.kernel.text.sensitive import list_numbers_and_masks
-from app.kernel.text.table_writer import to_csv
+from app.kernel.text.sensitive_content import list_numbers_and_masks
+from app.kernel.text.spreadsheets.table_writer import to_csv
 
 
 class CaseState(StrEnum):

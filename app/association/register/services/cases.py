@@ -16,7 +16,7 @@ from app.association.register.services.records import add_record, build_record_c
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, counters, db, editing, secrecy
+from app.kernel.database import audit_log, counters, db, edit_conflicts, secrecy
 
 _record_audit = audit_log.Recorder("registry")
 _transition = audit_log.Transitioner(domain.CASE_MACHINE)
@@ -179,7 +179,7 @@ def edit_case(
     changed = domain.diff_fields(old_values, new_values)
     values = {**new_values, "responsible_id": responsible_id}
     labels = {name: _LABELS[name] for name in ("heading", "counterpart")}
-    if not editing.save(session, case, values, version=version, labels=labels):
+    if not edit_conflicts.save(session, case, values, version=version, labels=labels):
         return case  # nothing has changed
     sentence = f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}"
     replaced = [(_LABELS[name], before) for name, (before, _) in changed.items()]

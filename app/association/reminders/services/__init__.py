@@ -48,7 +48,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, secrecy, write_lock
 from app.kernel.database.audit_log import HasIdentity
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.templating import Email, find_secret_case, queue_rendered, withhold
+from app.kernel.mail.templates import Email, find_secret_case, queue_rendered, withhold
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,7 +16,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.days import is_office_hours
 from app.kernel.database.audit_log import HasIdentity
-from app.kernel.mail.templating import find_secret_case, queue_rendered, render_email
+from app.kernel.mail.templates import find_secret_case, queue_rendered, render_email
 
 
 def record_arrival(session: Session, *, actor: Actor | None, about: HasIdentity, text: str, path: str) -> None:

@@ -10,8 +10,8 @@ from datetime import date, datetime
 
 from app.association.register.domain import RecordDirection, RecordFacts
 from app.kernel.core import clock
-from app.kernel.text.emails import Address, Message, quoting
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.emails import Address, Message, quotations
+from app.kernel.text.sensitive_content import mask_personal_numbers
 
 _MAX_LENGTH = 300  # characters, as in the form
 _MAX_FORWARDS = 10
@@ -83,13 +83,13 @@ def _may_wrap_outside_mail(message: Message, office: Office) -> bool:
         # A forward that was not unwrapped. It seems internal if it went to the office, or stayed within its domain.
         return any(map(office.has, message.to)) or all(map(office.shares_domain, office.list_outsiders(message)))
     # A message from the office to itself, with an outsider as its Reply-To or as the author of the quoted text.
-    quoted = quoting.read_quoted(message)
+    quoted = quotations.read_quoted(message)
     writers = [*message.reply_to, *([quoted.sender] if quoted else [])]
     return bool(message.to) and all(map(office.has, message.to)) and not all(map(office.has, writers))
 
 
 def _is_forward_by(office: Office, message: Message) -> bool:
-    return office.has(message.sender) and bool(message.forwarded or quoting.is_forward_subject(message.subject))
+    return office.has(message.sender) and bool(message.forwarded or quotations.is_forward_subject(message.subject))
 
 
 def _find_letter(message: Message, office: Office) -> Message:
@@ -97,7 +97,7 @@ def _find_letter(message: Message, office: Office) -> Message:
     for _ in range(_MAX_FORWARDS):
         if not _is_forward_by(office, message) or office.list_outsiders(message):
             break
-        quoted = quoting.read_quoted(message) if quoting.is_forward_subject(message.subject) else None
+        quoted = quotations.read_quoted(message) if quotations.is_forward_subject(message.subject) else None
         if quoted:  # forwarded as quoted text; any attached messages belonged to the quoted one
             message = replace(quoted, forwarded=message.forwarded, message_id=message.in_reply_to)
         elif len(message.forwarded) == 1:  # forwarded as an attachment

@@ -22,7 +22,7 @@ from app.kernel.core.hooks import QuestionHook
 from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.text.emails import Message
-from app.kernel.text.sensitive import list_numbers_and_masks, truncated_personal_numbers
+from app.kernel.text.sensitive_content import list_numbers_and_masks, truncated_personal_numbers
 
 initiative_names: QuestionHook[[Session], list[tuple[int, str]]] = QuestionHook()
 """Answers with pairs of a case's id and the name of its initiative or application."""

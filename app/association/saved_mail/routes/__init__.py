@@ -4,11 +4,11 @@ from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 
-from app.association.personal_links.services.checking import read_message_ahead, read_uploads_ahead
+from app.association.personal_links.services.revocation import read_message_ahead, read_uploads_ahead
 from app.association.register import queries as register
 from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
 from app.association.saved_mail import queries, services
-from app.association.saved_mail.routes.filing import Filing, choose_follow_up, redirect_to_answer
+from app.association.saved_mail.routes.registration import Filing, choose_follow_up, redirect_to_answer
 from app.association.saved_mail.services.follow_ups import FollowUp, list_follow_ups
 from app.documents.files import services as files
 from app.documents.files.domain import KINDS_BY_EXTENSION, format_size, get_extension

@@ -28,7 +28,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.kernel.text import emails
 from app.kernel.text.emails.pictures import is_signature
-from app.kernel.text.table_reader import OLE_MAGIC
+from app.kernel.text.spreadsheets.table_reader import OLE_MAGIC
 
 if TYPE_CHECKING:
     from app.association.register.models import Record

@@ -23,7 +23,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, memo
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, queue_rendered, render_email
+from app.kernel.mail.templates import Email, queue_rendered, render_email
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries as corrections

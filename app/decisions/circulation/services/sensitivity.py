@@ -10,7 +10,7 @@ from app.decisions.notice_board.queries import list_attested_versions
 from app.decisions.public_minutes import services as publishing
 from app.decisions.public_minutes.domain import Kind, Verdict, attendees
 from app.kernel.database import memo, secrecy
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.meetings.signing import queries as signing
 
 if TYPE_CHECKING:

@@ -15,17 +15,18 @@ from app.association.register.domain import AgendaMatter, DecisionRecorded, Matt
 from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, TermType, Verdict
 from app.decisions.governing import queries
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
-from app.decisions.governing.services import wording
+from app.decisions.governing.services import adopted_wording
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import Effect, Matter, format_citation, place_on_agenda
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.queries import earlier, find_item_about_case, get_meeting
-from app.meetings.agenda.queries.agenda import list_item_annexes
+from app.meetings.agenda.queries import find_item_about_case, get_meeting
+from app.meetings.agenda.queries.items import earlier_items as item_queries
+from app.meetings.agenda.queries.items.agenda import list_item_annexes
 from app.meetings.agenda.services import replace_ruling
-from app.meetings.agenda.services.annexes import renew_annex
+from app.meetings.agenda.services.annexes.annex_files import renew_annex
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -113,7 +114,7 @@ class GoverningMatter(Matter):
     def build_proposal(self) -> AgendaMatter:
         file = db.require(self.document.proposed_file)
         # An agenda item's ``ruling`` is its proposed decision as JSON, with a key from ``_format_version_key``.
-        earlier_items = earlier.list_for_case(self.session, self.case_id)
+        earlier_items = item_queries.list_for_case(self.session, self.case_id)
         version_keys = [item.ruling["version"] for item in earlier_items if item.ruling]
         was_on_agenda = any(key.startswith(f"{file.document_id}:") for key in version_keys)
         return AgendaMatter(
@@ -189,7 +190,7 @@ class GoverningMatter(Matter):
                 decided_on=signed.meeting_on,
                 record_id=signed.record_id,
                 paragraph_label=signed.paragraph_label,
-                wording_check=wording.add_check_if_needed(self.session, document, signed),
+                wording_check=adopted_wording.add_check_if_needed(self.session, document, signed),
             )
             document.versions.append(version)
         self.stop_awaiting_ruling()

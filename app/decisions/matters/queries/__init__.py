@@ -11,19 +11,19 @@ from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BY_DELEGATE
 from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.queries import shared
+from app.decisions.matters.queries import shared_paragraphs
 from app.kernel.database import memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
-from app.meetings.minutes.queries.writing import find_day_of_paragraph
+from app.meetings.minutes.queries.draft_rows import find_day_of_paragraph
 
 
 def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
     """List the attested §§ that are registered in a case, in the order they were decided."""
-    row = shared.find_shared(session, case_id)
+    row = shared_paragraphs.find_shared(session, case_id)
     signed = [describe_shared(session, row)] if row else []  # the case was opened from it, so it is the first
     for treatment in minutes.list_signed_treatments(session, case_id):
         paragraph = treatment.paragraph
@@ -54,7 +54,7 @@ def describe_paragraph(session: Session, paragraph: Paragraph, case_id: int, rec
 def describe_shared(session: Session, row: SignedRuling) -> DecisionRecorded:
     """Describe a shared § as one of its cases sees it: with only the att-satser that the case carries out."""
     described = describe_paragraph(session, session.get_one(Paragraph, row.paragraph_id), row.case_id, row.record_id)
-    return replace(described, clauses=tuple(shared.list_carried_clauses(session, row)))
+    return replace(described, clauses=tuple(shared_paragraphs.list_carried_clauses(session, row)))
 
 
 def list_applied(session: Session, case_id: int, record_id: int | None = None) -> Sequence[SignedRuling]:

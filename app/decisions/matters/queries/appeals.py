@@ -18,18 +18,18 @@ from app.association.register.models import RecordFile
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.domain import QUORUM_INVARIANT, AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
-from app.decisions.matters.queries import findings, list_applied, shared
+from app.decisions.matters.queries import findings, list_applied, shared_paragraphs
 from app.decisions.matters.queries.between import map_corrections
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.queries.writing import find_day_of_paragraph
+from app.meetings.minutes.queries.draft_rows import find_day_of_paragraph
 
 
 class Appealable(NamedTuple):
@@ -104,12 +104,12 @@ def list_case_appeals(session: Session, case_id: int) -> Sequence[Appeal]:
 
 
 def _concerns(case_id: SQLColumnExpression[int | None] | int) -> ColumnElement[bool]:
-    return (Appeal.case_id == case_id) | shared.is_carried_out_in(Appeal.paragraph_id, case_id)
+    return (Appeal.case_id == case_id) | shared_paragraphs.is_carried_out_in(Appeal.paragraph_id, case_id)
 
 
 def list_concerned_case_ids(session: Session, appeal: Appeal) -> list[int]:
     """List the appealed decision's own case, and those that were opened from its §."""
-    return [*filter(None, [appeal.case_id]), *shared.list_case_ids(session, appeal.paragraph_id)]
+    return [*filter(None, [appeal.case_id]), *shared_paragraphs.list_case_ids(session, appeal.paragraph_id)]
 
 
 # A ``SignedRuling`` without content only says that its § does not decide the matter.
@@ -135,10 +135,10 @@ def _stands_annulled(case_id: int | None) -> ColumnElement[bool]:
         SignedRuling.case_id == case_id,
         SignedRuling.content.is_not(None),
         SignedRuling.applied_at.is_not(None),
-        ~shared.IS_SHARED,
+        ~shared_paragraphs.IS_SHARED,
     )
     return _IS_ANNULLED & (
-        in_own_case | (shared.is_carried_out_in(Appeal.paragraph_id, case_id or 0) & ~has_other_ruling)
+        in_own_case | (shared_paragraphs.is_carried_out_in(Appeal.paragraph_id, case_id or 0) & ~has_other_ruling)
     )
 
 
@@ -158,7 +158,7 @@ def is_record_annulled(session: Session, record_id: int) -> bool:
 
 
 def _is_against(record_id: int) -> ColumnElement[bool]:
-    paragraph_ids = select(Paragraph.id).where(shared.holds_record(record_id))
+    paragraph_ids = select(Paragraph.id).where(shared_paragraphs.holds_record(record_id))
     return (Appeal.record_id == record_id) | Appeal.paragraph_id.in_(paragraph_ids)
 
 
@@ -168,7 +168,7 @@ def list_court_doubts(session: Session, case_id: int, record_id: int) -> list[Do
     An appeal against an earlier ruling in the case counts too, while it is open or its annulment still stands.
     """
     is_against_own = (Appeal.case_id == case_id) & _IS_AGAINST_RULING
-    is_against_ruling = is_against_own | shared.is_carried_out_in(Appeal.paragraph_id, case_id)
+    is_against_ruling = is_against_own | shared_paragraphs.is_carried_out_in(Appeal.paragraph_id, case_id)
     is_inherited = is_against_ruling & (~_IS_ANNULLED | _stands_annulled(case_id))
     return _describe_appeals(_list_appeals(session, _is_against(record_id) | is_inherited))
 
@@ -208,7 +208,7 @@ def list_cases_to_remedy(session: Session, appeal: Appeal) -> list[int | None]:
 
 def list_shared_remedies(session: Session, appeal: Appeal) -> list[WaitingMatter]:
     """List the remedies that wait in the cases which were opened from the annulled §."""
-    in_shared_case = WaitingMatter.case_id.in_(shared.list_case_ids(session, appeal.paragraph_id))
+    in_shared_case = WaitingMatter.case_id.in_(shared_paragraphs.list_case_ids(session, appeal.paragraph_id))
     statement = select(WaitingMatter).where(in_shared_case, WaitingMatter.paragraph_id == appeal.paragraph_id)
     return [matter for matter in session.scalars(statement) if matter.waits]
 
@@ -294,7 +294,7 @@ def _find_open_findings(session: Session, case_id: int) -> Iterator[Doubt]:
     Of the findings about a § that the case was opened from, only a missing quorum concerns all of its att-satser.
     """
     is_about_case = (DecisionFinding.case_id == case_id) & (DecisionFinding.kind != FindingKind.ASSIGNMENT)
-    is_about_paragraph = shared.is_carried_out_in(DecisionFinding.paragraph_id, case_id)
+    is_about_paragraph = shared_paragraphs.is_carried_out_in(DecisionFinding.paragraph_id, case_id)
     lacks_quorum = is_about_paragraph & (DecisionFinding.invariant == QUORUM_INVARIANT)
     statement = select(DecisionFinding.key).where(findings.IS_OPEN, is_about_case | lacks_quorum)
     if key := session.scalar(statement.order_by(DecisionFinding.id).limit(1)):
@@ -306,7 +306,7 @@ def _find_waiting_corrections(session: Session, record_id: int, reference: str) 
         select(Meeting.day, Paragraph.number)
         .join(Paragraph, Paragraph.meeting_id == Meeting.id)
         .join(CorrectionProposal, CorrectionProposal.paragraph_id == Paragraph.id)
-        .where(shared.holds_record(record_id), CorrectionProposal.closed_at.is_(None))
+        .where(shared_paragraphs.holds_record(record_id), CorrectionProposal.closed_at.is_(None))
         .where(CorrectionProposal.first_page.is_(None))  # not a rättelse of attendance, place or time
     )
     for day, number in session.execute(statement):

@@ -13,7 +13,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.models import SignedRuling
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import format_day
 
 _UNLISTED = (PcState.DRAFT, PcState.WITHDRAWN)

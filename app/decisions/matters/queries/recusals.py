@@ -9,13 +9,13 @@ from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
 from app.decisions.matters.models import RecusalRelease, SignedRuling
-from app.decisions.matters.queries.shared import IS_SHARED
+from app.decisions.matters.queries.shared_paragraphs import IS_SHARED
 from app.decisions.per_capsulam.domain import FormAnswer
 from app.decisions.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling

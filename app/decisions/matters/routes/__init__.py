@@ -13,7 +13,7 @@ from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
 from app.decisions.matters.queries.between import Note, list_notes
-from app.decisions.matters.services import audit, lifecycle, stating
+from app.decisions.matters.services import audit, late_rulings, lifecycle
 from app.decisions.matters.services.between import find_undecided_matter
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
@@ -29,7 +29,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED, label_to_anchor
 from app.meetings.minutes.forms.rulings import RulingFields
-from app.meetings.minutes.queries.frozen import find_frozen_row
+from app.meetings.minutes.queries.frozen_versions import find_frozen_row
 
 pages = Blueprint("matters", __name__, url_prefix="/sammantraden/beslut/arende/<int:case_id>")
 
@@ -81,7 +81,7 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
     unconfirmed = next(iter(queries.list_unconfirmed(session, record_id)), None)
     stated = MatterRuling.from_json(unconfirmed.content) if unconfirmed else None
     in_effect = matter.find_ruling_in_effect(record_id)
-    no_ruling = "Avgör inte ärendet" if stating.is_awaiting(matter, signed) else ""
+    no_ruling = "Avgör inte ärendet" if late_rulings.is_awaiting(matter, signed) else ""
     fields = RulingFields(matter, signed.meeting_on, stated, base=in_effect, no_ruling=no_ruling)
     # Nothing is preselected: the signed text is what is to be read.
     form = StateRulingForm.with_fields(fields.fields, data=replace(fields, no_ruling="").data)
@@ -103,16 +103,16 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
         history=queries.list_applied(session, case_id, record_id),
         waiting=unconfirmed,
         stated=stated,
-        obstacle=stating.describe_obstacle(matter, signed),
+        obstacle=late_rulings.describe_obstacle(matter, signed),
         may_state=actor.may(STATE_RULING),
-        may_confirm=unconfirmed and stating.may_confirm(session, actor, unconfirmed),
+        may_confirm=unconfirmed and late_rulings.may_confirm(session, actor, unconfirmed),
     )
 
 
 def _load_signed_matter(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
     """Load a matter and its signed §, requiring permission to read the meeting."""
     session = db.session()
-    matter, signed = stating.load_signed(session, case_id, record_id)
+    matter, signed = late_rulings.load_signed(session, case_id, record_id)
     if signed.paragraph_id is not None:
         meeting_id = minutes.get_paragraph(session, signed.paragraph_id).meeting_id
         authorize(READ_MEETINGS, agenda_queries.get_meeting(session, meeting_id))
@@ -125,7 +125,7 @@ def _state_ruling_from_form(session: Session, form: StateRulingForm, signed: Dec
     actor, stated = require_actor(), form.ruling.read(form)
     if stated is not None:
         form.ruling.check(form, stated, actor)
-    stating.state_ruling(session, actor=actor, case_id=signed.case_id, record_id=signed.record_id, ruling=stated)
+    late_rulings.state_ruling(session, actor=actor, case_id=signed.case_id, record_id=signed.record_id, ruling=stated)
 
 
 @pages.post("/<int:record_id>/bekrafta")
@@ -137,7 +137,7 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
     try:
         with db.transaction() as session:
             ruling_id = request.form.get("ruling", 0, type=int)
-            stating.confirm_ruling(session, actor=require_actor(), ruling_id=ruling_id, **ids)
+            late_rulings.confirm_ruling(session, actor=require_actor(), ruling_id=ruling_id, **ids)
     except DomainError as error:
         flash(format_error(error), "error")
     else:
@@ -147,7 +147,7 @@ def confirm(case_id: int, record_id: int) -> ViewResponse:
             if (
                 row.paragraph_id == signed.paragraph_id
                 and row.clause_positions
-                and stating.may_confirm(db.session(), require_actor(), row)
+                and late_rulings.may_confirm(db.session(), require_actor(), row)
             ):
                 return redirect_to("matters.ruling", case_id=row.case_id, record_id=row.record_id)
     return redirect_to("matters.ruling", **ids)
@@ -163,5 +163,5 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             url_for("matters.ruling", case_id=row.case_id, record_id=row.record_id),
         )
         for row in queries.list_unconfirmed(session)
-        if stating.may_confirm(session, actor, row) and (matter := find_matter(session, row.case_id))
+        if late_rulings.may_confirm(session, actor, row) and (matter := find_matter(session, row.case_id))
     ]

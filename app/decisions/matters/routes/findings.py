@@ -14,7 +14,7 @@ from app.decisions.matters.forms import CloseFindingsForm
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.queries import list_signed
-from app.decisions.matters.services import audit, stating, unruled
+from app.decisions.matters.services import audit, late_rulings, missing_rulings
 from app.decisions.matters.services.matter import find_matter
 from app.decisions.notice_board.services import last_day
 from app.kernel.core.actor import Actor
@@ -27,7 +27,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import label_to_anchor
-from app.meetings.minutes.queries.frozen import find_frozen_row
+from app.meetings.minutes.queries.frozen_versions import find_frozen_row
 
 pages = Blueprint("findings", __name__, url_prefix="/sammantraden/beslut/kontroll")
 
@@ -94,11 +94,11 @@ def review(key: str) -> ViewResponse:
         corrections=corrections.list_paragraph_notes(session, [first.paragraph_id or 0]),
         paragraph_url=paragraph and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
         effect=next(iter(paragraph_effects or effects), None),
-        obstacle=stating.describe_obstacle(matter, signed) if matter and signed else "",
+        obstacle=late_rulings.describe_obstacle(matter, signed) if matter and signed else "",
         funding_case=first.case_id and find_funding_case(session, first.case_id),
-        waiting=stating.find_waiting_change(session, first),
-        linkable=next((row for row in open_rows if unruled.can_link(session, row)), None),
-        may_unlink=unruled.can_unlink(session, first),
+        waiting=late_rulings.find_waiting_change(session, first),
+        linkable=next((row for row in open_rows if missing_rulings.can_link(session, row)), None),
+        may_unlink=missing_rulings.can_unlink(session, first),
         assignments=assignments.list_for_paragraph(session, paragraph.id) if paragraph else [],
     )
 
@@ -120,7 +120,7 @@ def reopen(key: str) -> ViewResponse:
 def link(key: str) -> ViewResponse:
     """Give a finding's signed § the finding's case, or take that back."""
     is_undone = request.form.get("do") == "unlink"
-    service = unruled.unlink_paragraph if is_undone else unruled.link_paragraph
+    service = missing_rulings.unlink_paragraph if is_undone else missing_rulings.link_paragraph
     try:
         with db.transaction() as session:
             service(session, actor=require_actor(), key=key)

@@ -16,11 +16,11 @@ from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import findings as queries
 from app.decisions.matters.queries.recusals import map_related_cases
 from app.decisions.matters.services import lifecycle
+from app.decisions.matters.services.doubtful_rulings import list_unsettled
 from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import FindingCandidate, list_legacy_candidates
+from app.decisions.matters.services.missing_rulings import list_named_at_meeting, list_unruled
 from app.decisions.matters.services.quorum import ONLY_PROPOSED
-from app.decisions.matters.services.rereading import list_unsettled
-from app.decisions.matters.services.unruled import list_named_at_meeting, list_unruled
 from app.decisions.notice_board.queries import count_broken_postings
 from app.decisions.notice_board.services import last_day
 from app.kernel.core import clock

@@ -16,7 +16,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services.frame_warnings import describe_excesses
+from app.meetings.minutes.services.decision.budget_warnings import describe_excesses
 
 _POSTPONED_WORDS = {Outcome.TABLED: "bordlade", Outcome.REFERRED_BACK: "återremitterade"}
 

@@ -21,13 +21,13 @@ from app.decisions.matters.services.matter import Matter, find_matter, list_matt
 from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import agenda as agenda_domain
+from app.meetings.agenda.domain.items import agenda as agenda_domain
 from app.meetings.corrections.queries import apply_first_page_corrections
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.endings import RETURNS
+from app.meetings.minutes.domain.decision.standard_clauses import RETURNS
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import ATTESTED, ClauseSource
-from app.meetings.minutes.services import returning
+from app.meetings.minutes.services.decision import postponed_matters
 
 
 @dataclass(frozen=True, slots=True)
@@ -249,4 +249,4 @@ def _is_requeued_once(session: Session, facts: MinutesFacts, counted: Recount) -
     if is_postponed and any(row.record_id == record_id for row in rows):
         return not any(queued)  # the matter waits by itself
     may_be_overtaken = is_postponed and find_matter(session, paragraph.case_id) is not None
-    return all(queued) or may_be_overtaken or returning.only_notifies(session, paragraph)
+    return all(queued) or may_be_overtaken or postponed_matters.only_notifies(session, paragraph)

@@ -21,12 +21,12 @@ from app.decisions.matters.services.matter import Effect, Matter, list_matters
 from app.kernel.text.swedish import format_day
 from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain import endings
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision import standard_clauses
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.terms import Outcome, format_label
 
-_TAKING_NOTE = frozenset({endings.NOTED_CLAUSE, endings.FILED_CLAUSE})
-_SETTING_ASIDE = endings.RETURNS | {Outcome.WITHDRAWN}
+_TAKING_NOTE = frozenset({standard_clauses.NOTED_CLAUSE, standard_clauses.FILED_CLAUSE})
+_SETTING_ASIDE = standard_clauses.RETURNS | {Outcome.WITHDRAWN}
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,11 +154,11 @@ def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
         return list_wordings(ruling.clauses, reasons)
     ending = Ending.from_ruling(ruling)
     variants = (ending, replace(ending, at_meeting=False))
-    return [ruling.clauses, *((endings.outcome_clause(variant),) for variant in variants)]
+    return [ruling.clauses, *((standard_clauses.outcome_clause(variant),) for variant in variants)]
 
 
 def _without_immediate(clauses: Sequence[str]) -> tuple[str, ...]:
-    return tuple(text for text in clauses if text != endings.IMMEDIATE_CLAUSE)
+    return tuple(text for text in clauses if text != standard_clauses.IMMEDIATE_CLAUSE)
 
 
 def _check_awaiting(

@@ -15,9 +15,9 @@ from app.association.organisation.queries import settings as settings_queries
 from app.decisions.matters.queries import evidence
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
-from app.meetings.minutes.domain import unseated
+from app.meetings.minutes.domain.attendance import seat_checks
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.wall import needs_quorum
+from app.meetings.minutes.domain.room.big_screen import needs_quorum
 
 # Added to a sentence when the number of seats is only estimated from the register, and the office has not confirmed it.
 ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är inte bekräftat för den dagen."
@@ -32,19 +32,19 @@ def describe_missing_quorum(
     """
     place = paragraph.place
     day = facts.day_of(place)
-    former_ids = unseated.collect_former_ids(seats, day)
+    former_ids = seat_checks.collect_former_ids(seats, day)
     table = facts.table  # who served at each §; a substitute serves in a vacant seat only if there are seats enough
-    if 2 * unseated.count_lawfully_serving(table, place, former_ids) <= facts.seats:
+    if 2 * seat_checks.count_lawfully_serving(table, place, former_ids) <= facts.seats:
         # The registered number of seats may have changed since the meeting. Rebuild the table with room for everybody,
         # so that every substitute minuted as serving counts. The quorum is still measured against ``facts.seats``.
         table = replace(facts, seats=len(facts.attendees)).table
-    serving = unseated.count_lawfully_serving(table, place, former_ids)
+    serving = seat_checks.count_lawfully_serving(table, place, former_ids)
     if 2 * serving > facts.seats or not needs_quorum(facts, paragraph):
         return ""
     if evidence.is_overtaken(session, paragraph.case_id, paragraph.id):  # a later ruling has replaced this one
         return ""
     size = BoardSize(facts.seats, is_confirmed=not facts.seats_are_proposed)
-    left_out = unseated.describe_unseated(table, place, former_ids, day)
+    left_out = seat_checks.describe_unseated(table, place, former_ids, day)
     return f"{facts.body_name} var inte beslutsför: {_describe(serving, size)} {left_out}".rstrip()
 
 
@@ -53,7 +53,9 @@ def list_per_capsulam_without_quorum(session: Session) -> Iterator[tuple[str, in
     for decision in evidence.list_decided_per_capsulam(session):
         day = db.require(decision.decided_on)
         size = settings_queries.count_board_seats(session, day)
-        former_ids = unseated.collect_former_ids(seat_queries.list_body_seats(session, body_id=decision.body_id), day)
+        former_ids = seat_checks.collect_former_ids(
+            seat_queries.list_body_seats(session, body_id=decision.body_id), day
+        )
         # ``holders`` are the voters who have not been replaced by another, and ``counted`` are their answers.
         voter_ids = {voter.id for voter in decision.holders if voter.person_id not in former_ids}
         answers = sum(answer.voter_id in voter_ids for answer in decision.counted)

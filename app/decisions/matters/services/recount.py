@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
-from app.meetings.minutes.domain.drafts import RULING_KEY
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, MotionFacts, Option, ParagraphFacts
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority, MotionKind, OptionKind
 

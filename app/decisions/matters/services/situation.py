@@ -8,8 +8,8 @@ from app.association.register.domain.authority import DelegateRuling, Origin
 from app.association.register.domain.rulings import MatterRuling, MatterStage
 from app.association.register.services.hooks import find_funding_case
 from app.decisions.matters import queries
-from app.decisions.matters.queries import between, unruled
-from app.decisions.matters.services import lifecycle, restating
+from app.decisions.matters.queries import between, missing_rulings
+from app.decisions.matters.services import lifecycle, ruling_corrections
 from app.decisions.matters.services.between import find_delegate_ruling
 from app.decisions.matters.services.matter import Matter
 from app.kernel.database import db
@@ -57,7 +57,7 @@ class StoredSituation:
             return not queries.list_applied(self.matter.session, decision.case_id, decision.record_id)
         if decision.paragraph_id is None or find_funding_case(self.matter.session, decision.case_id) is None:
             return False
-        return bool(unruled.list_unconfirmed_clauses(self.matter.session, decision.paragraph_id))
+        return bool(missing_rulings.list_unconfirmed_clauses(self.matter.session, decision.paragraph_id))
 
     @property
     def signed_with(self) -> MatterRuling | None:
@@ -65,10 +65,12 @@ class StoredSituation:
 
     @property
     def is_doubted(self) -> bool:
-        return self.decision.ruling is not None and bool(restating.list_open_finding_kinds(self.matter, self.decision))
+        return self.decision.ruling is not None and bool(
+            ruling_corrections.list_open_finding_kinds(self.matter, self.decision)
+        )
 
     def is_within_paragraph(self, ruling: MatterRuling) -> bool:
-        return restating.is_within_paragraph(self.matter, self.decision, ruling)
+        return ruling_corrections.is_within_paragraph(self.matter, self.decision, ruling)
 
     @property
     def in_effect(self) -> MatterRuling | None:

@@ -18,8 +18,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.decisions.notice_board import domain, queries, services
-from app.decisions.notice_board.services import proving
-from app.decisions.notice_board.services.proving import Window
+from app.decisions.notice_board.services import proofs
+from app.decisions.notice_board.services.proofs import Window
 from app.kernel.core import clock, settings
 from app.kernel.core.panels import PanelLink
 from app.kernel.database import db, outages, time_limits
@@ -167,7 +167,7 @@ def _watch_forever(app: Flask, listening: socket.socket | None, delay: float) ->
         with app.app_context():
             try:
                 time_limits.use(time_limits.REQUEST)
-                proving.check_board(get_window(), listening)
+                proofs.check_board(get_window(), listening)
             except SQLAlchemyError as error:
                 reason = outages.explain_error(error, app.extensions["settings"])
                 log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
@@ -187,7 +187,7 @@ def index() -> ViewResponse:
         meetings=queries.list_coming_meetings(session, today),
         appeal=settings_queries.get_charter(session).how_to_appeal,
     )
-    if notices and request.user_agent.string != proving.OWN_USER_AGENT:
+    if notices and request.user_agent.string != proofs.OWN_USER_AGENT:
         record_board_view()
     return page
 

@@ -24,8 +24,8 @@ from app.decisions.public_minutes.domain import (
     attendees,
 )
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import compile_names, personal_number_spans
-from app.meetings.agenda.domain.reported import is_citation
+from app.kernel.text.sensitive_content import compile_names, personal_number_spans
+from app.meetings.agenda.domain.items.reported_records import is_citation
 
 Span = tuple[int, int]
 Marks = Mapping[str, Sequence[str]]

@@ -13,12 +13,13 @@ from app.documents.file_text.documents.pdf import read_pdf
 from app.documents.file_text.domain.uploads import MAX_CHARACTERS, Block, Cell, FileText, build_cell, collect
 from app.documents.files import domain as files
 from app.documents.pdf.overlays import may_cover_text
-from app.kernel.text import emails, word_reader
+from app.kernel.text import emails
 from app.kernel.text.charsets import decode_text
-from app.kernel.text.number_formats import display_rounded
 from app.kernel.text.office_archive import is_long_document, open_archive
-from app.kernel.text.table_reader import read_sheets
-from app.kernel.text.workbook_reader import FileSheet, SheetCell
+from app.kernel.text.spreadsheets.number_formats import display_rounded
+from app.kernel.text.spreadsheets.table_reader import read_sheets
+from app.kernel.text.spreadsheets.workbook_reader import FileSheet, SheetCell
+from app.kernel.text.word import word_reader
 
 _DURATION = re.compile(r"\[[hms]+\]|^m+:s", re.IGNORECASE)
 _UNREADABLE = "Filen är skadad eller låst med lösenord."

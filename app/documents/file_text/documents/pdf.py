@@ -13,8 +13,8 @@ from typing import Any
 from app.documents.file_text.domain.layout import Piece, iter_blocks
 from app.documents.file_text.domain.uploads import MAX_PAGES, Block, FileText, collect
 from app.documents.pdf.characters import PageCharacters, read_page
-from app.documents.pdf.covered import HYPHENS, WORD
 from app.documents.pdf.flattening import PdfDamaged, flatten_pdf
+from app.documents.pdf.hidden_words import HYPHENS, WORD
 from app.documents.pdf.page_images import open_pdf, to_displayed_box
 from app.documents.pdf.scans import is_picture, is_scan
 

@@ -12,7 +12,7 @@ from app.documents.files.services.branding import (
     upload_template,
 )
 from app.documents.files.services.copies import delete_pdf_copy
-from app.documents.files.services.erasing import blank_file, redact_document, redact_message
+from app.documents.files.services.erasure import blank_file, redact_document, redact_message
 from app.documents.files.services.quota import store_applicant_upload
 from app.documents.files.services.rendering import (
     RenderedFile,

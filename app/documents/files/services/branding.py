@@ -20,7 +20,7 @@ from app.documents.files.services.templates import (
 )
 from app.documents.files.services.versions import read_content, store
 from app.documents.kinds import ANSOKAN, KINDS, PROTOKOLL, DocumentKind
-from app.documents.letterhead import cleaning, images, uploads
+from app.documents.letterhead import cleanup, images, uploads
 from app.documents.word import Value
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -89,7 +89,7 @@ def clean_branding(asset: str, filename: str, uploaded: bytes) -> tuple[bytes, s
     with _upload_errors(asset, filename, uploaded):
         if asset == domain.LOGOTYPE:
             return images.clean_logotype(uploaded), domain.PNG, None
-        cleaned, layout = cleaning.clean_letterhead(uploaded)
+        cleaned, layout = cleanup.clean_letterhead(uploaded)
         # These two share only the header's fields, the ones that every document has.
         for kind in (PROTOKOLL, ANSOKAN):
             _validate_with_branding(kind, read_delivered_template(kind), letterhead.Branding("", letterhead=cleaned))

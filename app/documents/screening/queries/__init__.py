@@ -25,7 +25,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import settings
 from app.kernel.database import db, memo
 from app.kernel.database.storage import StorageUnavailableError, get_storage
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.text.sensitive_content import SensitiveFinding
 
 outgoing_files: Hook[[], Select[Any]] = Hook()
 """Selects the ids of file versions that may be read without a login, for the worker to scan."""

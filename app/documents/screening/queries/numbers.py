@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.screening.models import FileScan
 from app.kernel.core.settings import settings
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveKind
 
 _HASH_LENGTH = 32  # hexadecimal digits
 

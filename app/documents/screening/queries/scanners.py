@@ -14,8 +14,8 @@ from lxml import etree
 
 from app.documents.files import domain
 from app.documents.files.domain import CSV, PDF
-from app.documents.pdf.covered import list_covered_pages
 from app.documents.pdf.flattening import flatten_pdf, list_hidden_layers
+from app.documents.pdf.hidden_words import list_covered_pages
 from app.documents.pdf.libreoffice import ConversionError, to_current_format, to_pdf
 from app.documents.pdf.overlays import may_cover_text
 from app.documents.pdf.page_images import open_pdf
@@ -28,12 +28,12 @@ from app.kernel.text.emails.message import Budget
 from app.kernel.text.emails.pictures import is_signature
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.safe_xml import parse_untrusted_xml
-from app.kernel.text.sensitive import SensitiveKind, scan_text
+from app.kernel.text.sensitive_content import SensitiveKind, scan_text
+from app.kernel.text.spreadsheets.table_reader import read_sheets
 from app.kernel.text.swedish import join_words, list_ranges
-from app.kernel.text.table_reader import read_sheets
-from app.kernel.text.word_reader import has_covered_text, has_hidden_text
-from app.kernel.text.word_runs import read_typed_paragraph
-from app.kernel.text.word_styles import Styles, W
+from app.kernel.text.word.word_reader import has_covered_text, has_hidden_text
+from app.kernel.text.word.word_runs import read_typed_paragraph
+from app.kernel.text.word.word_styles import Styles, W
 
 _MAX_PAGES = 500
 _MAX_PART_SIZE = 50 * 1024 * 1024  # bytes

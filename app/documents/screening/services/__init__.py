@@ -1,4 +1,4 @@
-"""Approving findings. Files are scanned by the worker, in ``scanning``."""
+"""Approving findings. Files are scanned by the worker, in ``scan_job``."""
 
 from collections.abc import Iterable, Sequence
 
@@ -12,7 +12,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.kernel.text.sensitive import KIND_LABELS, SensitiveFinding, personal_number_spans
+from app.kernel.text.sensitive_content import KIND_LABELS, SensitiveFinding, personal_number_spans
 
 
 def approve_findings(

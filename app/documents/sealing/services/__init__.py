@@ -27,7 +27,7 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.database.storage import StorageUnavailableError
 from app.kernel.health import checks, conditions
 from app.kernel.health.conditions import CheckResult, HealthState
-from app.kernel.mail.templating import render_text
+from app.kernel.mail.templates import render_text
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion

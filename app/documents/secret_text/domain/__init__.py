@@ -17,7 +17,7 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from app.documents.secret_text.domain.words import is_distinctive, list_keys, split_words
-from app.kernel.text.sensitive import MASKED, compile_names, mask_personal_numbers
+from app.kernel.text.sensitive_content import MASKED, compile_names, mask_personal_numbers
 
 _RUN = 4  # distinctive words
 _SHORTEST_RUN = 2

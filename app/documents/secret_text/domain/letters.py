@@ -3,7 +3,7 @@
 import re
 
 from app.documents.secret_text.domain.words import is_distinctive, list_keys, split_sentences
-from app.kernel.text.emails.quoting import is_forward_subject
+from app.kernel.text.emails.quotations import is_forward_subject
 
 _HEADER = re.compile(r"(Från|From|Till|To|Kopia|Cc|Svar till|Datum|Date|Skickat|Sent|Ämne|Subject|Bilaga): (.*)")
 _QUOTE_OR_SIGNATURE = re.compile(r">|--$|.*\b(skrev|wrote)\b.*:$|(med )?(vänliga? )?(hälsning|mvh\b)", re.IGNORECASE)

@@ -18,8 +18,8 @@ from app.documents.secret_text.queries import fields
 from app.kernel.core.hooks import Hook
 from app.kernel.database import memo, secrecy
 from app.kernel.database.audit_log import HasIdentity
-from app.kernel.mail.templating import case_numbers
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind, mask_personal_numbers, scan_data
+from app.kernel.mail.templates import case_numbers
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind, mask_personal_numbers, scan_data
 
 other_passages: Hook[[Session], Collection[Passage]] = Hook()
 """Subscribers return passages that are not from a marked field: masked words, and the names of secret initiatives."""

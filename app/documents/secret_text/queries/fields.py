@@ -20,7 +20,7 @@ from app.documents.secret_text.domain import Passage, PassageKind
 from app.documents.secret_text.domain.letters import list_long_sentences, list_own_sentences, list_senders
 from app.documents.secret_text.domain.words import iter_strings, list_keys, split_sentences, split_words
 from app.kernel.database import db, erasure_log, secrecy
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text import emails
 
 _EARLIER_USES, _ANY_USES = 2, 4  # see ``is_recurring``

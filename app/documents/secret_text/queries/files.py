@@ -15,9 +15,9 @@ from app.kernel.core.app_state import get_state
 from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.core.read_ahead import reusable
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.database.storage import get_storage
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.text.sensitive_content import SensitiveFinding
 
 indexed_texts: QuestionHook[[Session, Collection[str]], Mapping[str, str]] = QuestionHook()
 """Answers with the text of those files (SHA-256) that the search has finished reading, scanned pages included."""

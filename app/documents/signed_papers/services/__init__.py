@@ -17,8 +17,8 @@ from app.documents.pdf.paper_text import PaperPage, read_pages
 from app.documents.pdf.pictures import picture_to_pdf
 from app.documents.signed_papers.domain import Comparison, Outcome, Passage, describe_outcome
 from app.documents.signed_papers.models import PaperCheck, PaperRecheck
-from app.documents.signed_papers.services.comparing import compare
 from app.documents.signed_papers.services.locked_text import read_locked_text
+from app.documents.signed_papers.services.scan_comparison import compare
 from app.documents.signed_papers.services.transcripts import compare_transcript
 from app.documents.word import marks
 from app.kernel.core import clock

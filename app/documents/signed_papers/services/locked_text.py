@@ -14,8 +14,8 @@ from io import BytesIO
 from typing import NamedTuple
 
 from app.documents.word.ooxml import PARAGRAPH, Element, find, find_text, parse_part, qname
-from app.kernel.text.word_runs import read_typed, read_typed_paragraph
-from app.kernel.text.word_styles import Numbering, Styles
+from app.kernel.text.word.word_runs import read_typed, read_typed_paragraph
+from app.kernel.text.word.word_styles import Numbering, Styles
 
 _WORD = re.compile(r"[^\W\d_]+|\d+|§+")
 _ACCENTS = re.compile("[\u0300-\u036f\u00ad\u200b-\u200d\u2060]")  # combining accents, and invisible characters

@@ -11,11 +11,11 @@ from itertools import accumulate, combinations, product
 from operator import mul
 
 from app.finance.books.domain.balance_sheets import Columns, Entry, OtherRow, Sheet, parse_amount
-from app.finance.books.domain.parsed import ParsedFile, is_balance_account
+from app.finance.books.domain.bookkeeping_file import ParsedFile, is_balance_account
 from app.kernel.core.money import format_kronor, sum_by_key
-from app.kernel.text import unread
+from app.kernel.text import skipped_content
 from app.kernel.text.parsing import ParseError
-from app.kernel.text.table_reader import get_cell
+from app.kernel.text.spreadsheets.table_reader import get_cell
 
 _MAX_TERMS, _MAX_COLUMNS = 4, 8  # every choice of columns and signs is tried
 
@@ -48,10 +48,10 @@ def list_leftovers(sheet: Sheet, sums: Collection[Entry], parsed: ParsedFile) ->
             leftovers.passed_over.append(f"{name[:60]} ({'; '.join(amounts)[:60]})")
             is_unread = not is_sum(row) or any(text != name for text in texts)
         else:
-            is_unread = is_note or unread.mentions_amount(row.cells)
+            is_unread = is_note or skipped_content.mentions_amount(row.cells)
             leftovers.headings += [] if is_unread else filter(None, row.cells)
         if is_unread:
-            leftovers.unread.append(unread.describe_row(row.number, row.cells))
+            leftovers.unread.append(skipped_content.describe_row(row.number, row.cells))
     tables: dict[tuple[str, ...], list[Entry]] = {}
     for entry in sheet.entries:
         tables.setdefault(tuple(entry.columns.headings), []).append(entry)
@@ -131,7 +131,7 @@ def _describe_unused_columns(entries: Sequence[Entry], sums: Collection[Entry], 
             or (ore and column_index not in derived_indexes and entry not in sums)
         ]
         if cells:
-            yield unread.describe_column(get_cell(columns.headings, column_index), cells)
+            yield skipped_content.describe_column(get_cell(columns.headings, column_index), cells)
 
 
 def _find_derived_columns(accounts: Sequence[Entry], unused_indexes: Collection[int]) -> set[int]:

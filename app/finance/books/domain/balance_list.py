@@ -11,12 +11,12 @@ from dateutil.relativedelta import relativedelta
 
 from app.finance.books.domain.balance_leftovers import list_leftovers
 from app.finance.books.domain.balance_sheets import YEAR, Entry, Rows, Sheet, read_sheet
+from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile, is_balance_account, object_key
 from app.finance.books.domain.checks import YearBalance, classify_balance
 from app.finance.books.domain.outcome import is_year_end
-from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_account, object_key
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import sum_by_key
-from app.kernel.text import cleaning, parsing, unread
+from app.kernel.text import cleaning, parsing, skipped_content
 
 # A name only proposes that a row with an account number is a sum; the amounts decide.
 _SUM = re.compile(r"(?:del)?summa\b|s:a\b|total|beräknat resultat", re.IGNORECASE)
@@ -113,7 +113,7 @@ def parse_sheets(sheets: Sequence[tuple[str, Rows]]) -> ParsedFile:
             accounts |= sheet_accounts
         elif any(map(any, rows)):
             cause = " Bladet har samma konton en gång till." if sheet_accounts else ""
-            parsed.unread.append(unread.describe_sheet(name, rows) + cause)
+            parsed.unread.append(skipped_content.describe_sheet(name, rows) + cause)
     parsed, sums = _choose_sum_rows(parsed, list(used_sheets.values()))
     for name, sheet in used_sheets.items():
         leftovers = list_leftovers(sheet, sums, parsed)

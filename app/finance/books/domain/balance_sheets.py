@@ -7,8 +7,8 @@ from decimal import Decimal
 
 from app.kernel.core.errors import DomainError
 from app.kernel.text import cleaning, parsing
+from app.kernel.text.spreadsheets.table_reader import get_cell
 from app.kernel.text.swedish import join_words
-from app.kernel.text.table_reader import get_cell
 
 Rows = Sequence[Sequence[str]]
 

@@ -6,6 +6,7 @@ from fractions import Fraction
 from typing import NamedTuple
 
 from app.finance.books.domain import AccountChart
+from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of, is_balance_account
 from app.finance.books.domain.lines import (
     ACCUMULATED,
     ACQUISITION,
@@ -22,7 +23,6 @@ from app.finance.books.domain.lines import (
     all_lines,
     is_member_line_key,
 )
-from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance_account
 from app.kernel.text.cleaning import normalize_name
 
 # Account number prefixes by line. The longest matching prefix wins.

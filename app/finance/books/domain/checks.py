@@ -7,9 +7,9 @@ from enum import StrEnum
 
 from dateutil.relativedelta import relativedelta
 
+from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile, is_balance_account
 from app.finance.books.domain.lines import ASSETS, DEBTS, SECTION_LABELS
 from app.finance.books.domain.outcome import BookOutcome, KeyFigures, is_year_end
-from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_account
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 

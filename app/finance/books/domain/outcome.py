@@ -11,6 +11,7 @@ from datetime import date
 from functools import cached_property
 from typing import NamedTuple
 
+from app.finance.books.domain.bookkeeping_file import Balances, dimension_of
 from app.finance.books.domain.lines import (
     ASSETS,
     DEBTS,
@@ -20,7 +21,6 @@ from app.finance.books.domain.lines import (
     BookLine,
     StatementSection,
 )
-from app.finance.books.domain.parsed import Balances, dimension_of
 from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
 from app.kernel.core.money import format_kronor, sum_by_key

@@ -9,10 +9,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 
+from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile, dimension_of, is_balance_account, object_key
 from app.finance.books.domain.checks import MAX_OBJECTS
-from app.finance.books.domain.parsed import Balances, ParsedFile, dimension_of, is_balance_account, object_key
 from app.kernel.core.errors import DomainError
-from app.kernel.text import charsets, table_reader
+from app.kernel.text import charsets
+from app.kernel.text.spreadsheets import table_reader
 
 REPLACEMENT_CHARACTER = "\ufffd"
 _STARTS_WITH_LABEL = re.compile(r"[\s\ufeff]*#[A-Za-z]")

@@ -11,7 +11,7 @@ from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, ended_projects
 from app.finance.budget.forms import ForecastForm, FormData, StandingForm, TieForm
-from app.finance.budget.services import following_up, standing
+from app.finance.budget.services import forecasts, standing_initiatives
 from app.finance.ledger.queries import Sources, read_follow_up, read_outlook
 from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Stage
@@ -92,7 +92,7 @@ def tie(year: int, key: str) -> ViewResponse:
     other_activity = {activity.key: activity for activity in row_page.joinable_activities}.get(form.same_as.data)
     is_standing = bool(form.is_standing.data) and other_activity in row_page.joinable_imports
     if form.validate_on_submit() and form.run_service(
-        following_up.join_budget_item,
+        forecasts.join_budget_item,
         actor=require_actor(),
         year=year,
         item=item,
@@ -118,7 +118,7 @@ def make_standing(year: int, key: str) -> ViewResponse:
     owner = form.owner.data if activity.project_id else ""
     if form.validate_on_submit() and (
         made_id := form.run_for_result(
-            standing.make_standing, actor=require_actor(), year=year, activity=activity, owner=owner
+            standing_initiatives.make_standing, actor=require_actor(), year=year, activity=activity, owner=owner
         )
     ):
         return flash_and_redirect(f"Insatsen är stående från {year}.", "followup.initiative", initiative_id=made_id)
@@ -131,7 +131,7 @@ def expect(year: int, key: str) -> ViewResponse:
     """Save or clear the office's own forecast for a row."""
     row_page = _RowPage(year, key)
     entry, form = db.or_404(row_page.row.entry), row_page.forecast_form(request.form)
-    if form.run_on_submit(following_up.set_own_forecast, year=year, row=entry):
+    if form.run_on_submit(forecasts.set_own_forecast, year=year, row=entry):
         return flash_and_redirect(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
     return row_page.render(forecast=form)
 

@@ -5,9 +5,9 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request
 
 from app.finance.budget import forms, queries, routes
-from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, sharing
+from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, contribution_shares
 from app.finance.budget.models import ContributionYear
-from app.finance.budget.services import contributing
+from app.finance.budget.services import contributions
 from app.funding.figures.services import render_workbook
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import GIROS
@@ -46,7 +46,7 @@ def year(year: int) -> ViewResponse:
         "finance/budget/contributions.html",
         contribution_year=contribution_year,
         shares=shares,
-        totals=sharing.sum_shares(shares),
+        totals=contribution_shares.sum_shares(shares),
         day=clock.today(),
         events=audit_log.list_entries(session, contribution_year) if contribution_year else (),
         **year_context,
@@ -58,7 +58,7 @@ def year(year: int) -> ViewResponse:
 def workbook(year: int) -> ViewResponse:
     """Download a year's contributions as an Excel file."""
     shares = queries.list_member_shares(_get_contribution_year_or_404(year))
-    title, table = f"Medlemsbidrag {year}", sharing.build_contributions_table(year, shares)
+    title, table = f"Medlemsbidrag {year}", contribution_shares.build_contributions_table(year, shares)
     return download_xlsx(render_workbook(title, [table]), title)
 
 
@@ -67,11 +67,13 @@ def workbook(year: int) -> ViewResponse:
 def share_out(year: int) -> ViewResponse:
     """Split a year's total between the members, prefilling the nearest year's key."""
     session = db.session()
-    members = sharing.list_members_needing_key(queries.list_members(session, queries.require_budget_year(year)))
+    members = contribution_shares.list_members_needing_key(
+        queries.list_members(session, queries.require_budget_year(year))
+    )
     nearest_year, key_texts, initial_values = (queries.find_nearest_contribution_year(session, year), {}, {})
     if nearest_year:
         key_texts = {
-            contribution.member_id: sharing.format_key(contribution.key, nearest_year.basis, unit=False)
+            contribution.member_id: contribution_shares.format_key(contribution.key, nearest_year.basis, unit=False)
             for contribution in nearest_year.contributions
         }
         version = nearest_year.version_id if nearest_year.year == year else 0
@@ -80,12 +82,12 @@ def share_out(year: int) -> ViewResponse:
     if form.validate_on_submit():
         entered_keys = form.keys()
         if not form.summary_errors and form.run_service(
-            contributing.split_contributions,
+            contributions.split_contributions,
             actor=require_actor(),
             year=year,
             version=form.expected_version,
             ore=form.total.data or 0,
-            basis=sharing.Basis(form.basis.data),
+            basis=contribution_shares.Basis(form.basis.data),
             keys=entered_keys,
         ):
             return flash_and_redirect("Bidragen är fördelade.", ".year", year=year)
@@ -119,7 +121,7 @@ def ask(year: int) -> ViewResponse:
     if form.validate_on_submit():
         payment_request = form.build_request(shares)
         if form.run_service(
-            contributing.request_contributions,
+            contributions.request_contributions,
             actor=require_actor(),
             year=year,
             version=form.expected_version,
@@ -167,7 +169,7 @@ def _render_member_page(year: int, member_id: int, form: forms.ReceiveForm | Non
 def receive(year: int, member_id: int) -> ViewResponse:
     """Record a payment received from a member."""
     form = forms.ReceiveForm()
-    if form.run_on_submit(contributing.record_payment, year=year, member_id=member_id):
+    if form.run_on_submit(contributions.record_payment, year=year, member_id=member_id):
         return flash_and_redirect("Inbetalningen är registrerad.", ".year", year=year)
     return _render_member_page(year, member_id, form)
 
@@ -182,7 +184,7 @@ def decide(year: int, member_id: int) -> ViewResponse:
         decided=contribution.ore, reference=contribution.reference, version=contribution_year.version_id
     )
     if form.run_on_submit(
-        contributing.record_member_decision, year=year, member_id=member_id, version=form.expected_version
+        contributions.record_member_decision, year=year, member_id=member_id, version=form.expected_version
     ):
         return flash_and_redirect("Beslutet är registrerat.", ".member", year=year, member_id=member_id)
     return _render_with_current_version(form, year, "finance/budget/decide.html", row=contribution)
@@ -196,7 +198,7 @@ def remind(year: int, member_id: int) -> ViewResponse:
     share = queries.build_member_share(contribution_year, queries.get_contribution(contribution_year, member_id))
     form = forms.AddressForm(email=queries.map_invoice_addresses(db.session()).get(member_id))
     url_args = {"year": year, "member_id": member_id}
-    if form.run_on_submit(contributing.send_reminder, **url_args):
+    if form.run_on_submit(contributions.send_reminder, **url_args):
         return flash_and_redirect(f"Påminnelsen skickas med e-post till {share.name}.", ".year", year=year)
     if not (ore := share.overdue(clock.today())):
         return redirect_to(".member", **url_args)
@@ -208,7 +210,7 @@ def remind(year: int, member_id: int) -> ViewResponse:
 def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Void a payment request or a recorded payment."""
     routes.run_button_action(
-        "Posten är makulerad.", contributing.void_entry, year=year, member_id=member_id, entry_id=entry_id
+        "Posten är makulerad.", contributions.void_entry, year=year, member_id=member_id, entry_id=entry_id
     )
     return redirect_to(".member", year=year, member_id=member_id)
 

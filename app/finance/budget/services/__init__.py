@@ -27,7 +27,7 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-from app.kernel.database import audit_log, counters, db, editing
+from app.kernel.database import audit_log, counters, db, edit_conflicts
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.queries import list_open_treatments
 
@@ -230,7 +230,7 @@ def save_draft(
     reserved_names = sorted({item.name for item in amounts if item.is_planned and item.name in reserved})
     if reserved_names != budget.reserved:
         changes.append(("reserved", "Söks inte", join_words(reserved_names), join_words(budget.reserved)))
-    if not editing.save(session, budget_year, {}, version=version, texts=changes):
+    if not edit_conflicts.save(session, budget_year, {}, version=version, texts=changes):
         return
     _set_amounts(session, budget, amounts)
     budget.comment, budget.reserved = comment, reserved_names

@@ -7,12 +7,12 @@ from sqlalchemy.orm import Session
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import Terms, Verdict
 from app.finance.budget import queries
-from app.finance.budget.domain import amending
+from app.finance.budget.domain import amendments
 from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.budget.services import lock_budget_year, record_change
-from app.finance.budget.services.consulting import close_consultation
-from app.finance.budget.services.standing import follow_budget
+from app.finance.budget.services.consultation import close_consultation
+from app.finance.budget.services.standing_initiatives import follow_budget
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame
 from app.kernel.core import clock
@@ -24,12 +24,12 @@ from app.meetings.minutes.queries import list_signed_treatments
 
 def _write_cells(session: Session, budget: Budget, changes: Mapping[str, int]) -> dict[str, int]:
     """Write amounts in some cells, and return what those held. An emptied row stays."""
-    cells = amending.map_cells(queries.load_plan(session, budget))
+    cells = amendments.map_cells(queries.load_plan(session, budget))
     for name, ore in changes.items():
         item = cells[name].item
         if not any((row.line, row.name) == (item.line, item.name) for row in budget.lines):
             budget.lines.append(BudgetLine(line=item.line, name=item.name, ore=0, next_ore=0, last_ore=0))
-        names = amending.name_cells(budget.year, ((row.line, row.name) for row in budget.lines))
+        names = amendments.name_cells(budget.year, ((row.line, row.name) for row in budget.lines))
         row = next(row for row, row_names in zip(budget.lines, names, strict=True) if name in row_names)
         setattr(row, ("ore", "next_ore", "last_ore")[cells[name].year_offset], ore)
     return {name: cells[name].ore for name in changes}
@@ -45,7 +45,7 @@ def adopt_by_paragraph(
     budget_year = lock_budget_year(session, budget.year)
     if budget.state is BudgetState.ADOPTED:
         return
-    changes = amending.find_changes(queries.load_plan(session, budget), terms or {})
+    changes = amendments.find_changes(queries.load_plan(session, budget), terms or {})
     budget.amended_from = _write_cells(session, budget, changes) or None
     reference, day = decision.paragraph_label, decision.meeting_on
     budget.state, budget.reference, budget.decided_on = BudgetState.ADOPTED, reference, day

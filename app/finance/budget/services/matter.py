@@ -13,15 +13,15 @@ from app.association.register.domain.rulings import MatterRuling, MatterStage, T
 from app.association.register.services import records as register_records
 from app.decisions.matters.services import Effect, Matter, format_citation, list_deciding
 from app.finance.budget import documents, queries
-from app.finance.budget.domain import amending
+from app.finance.budget.domain import amendments
 from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget, BudgetYear
-from app.finance.budget.services import adopting, comparing, effects, lock_budget_year, record_change
+from app.finance.budget.services import annex_comparison, effects, lock_budget_year, proposal, record_change
 from app.funding.figures.services import store_as_word
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 from app.kernel.text.swedish import join_words
 
 
@@ -73,19 +73,19 @@ class BudgetMatter(Matter):
         """
         plan = self._load_unamended(self.row)
         sums = [sorted(plan.by_line(year).items()) for year in plan.years]
-        digest = amending.compute_digest(plan, self.row.comment)
-        version = f"{plan.number}:{editing.content_version(sums)}"
+        digest = amendments.compute_digest(plan, self.row.comment)
+        version = f"{plan.number}:{edit_conflicts.content_version(sums)}"
         return version if digest == self.row.digest_at_upgrade else f"{version}:{digest}"
 
     def _load_unamended(self, budget: Budget) -> BudgetPlan:
-        return amending.amend(queries.load_plan(self.session, budget), budget.amended_from or {})
+        return amendments.amend(queries.load_plan(self.session, budget), budget.amended_from or {})
 
     def _is_as_upgraded(self, budget: Budget) -> bool:
-        return budget.digest_at_upgrade == amending.compute_digest(self._load_unamended(budget), budget.comment)
+        return budget.digest_at_upgrade == amendments.compute_digest(self._load_unamended(budget), budget.comment)
 
     @property
     def fields(self) -> tuple[TermField, ...]:
-        return amending.list_fields(self._load_unamended(self.row))
+        return amendments.list_fields(self._load_unamended(self.row))
 
     @property
     def accepts_ruling(self) -> bool:
@@ -100,25 +100,25 @@ class BudgetMatter(Matter):
 
     def _build_adoption(self, budget: Budget, terms: Terms) -> MatterRuling:
         plan = self._load_unamended(budget)
-        if changes := amending.find_changes(plan, terms):
-            clauses = (amending.amend(plan, changes).clause, amending.word_changes(plan, changes))
+        if changes := amendments.find_changes(plan, terms):
+            clauses = (amendments.amend(plan, changes).clause, amendments.word_changes(plan, changes))
             return MatterRuling(Verdict.ADOPT, changes, clauses)
         return MatterRuling(Verdict.ADOPT, {}, (plan.word_adoption(names_frame=not self._is_as_upgraded(budget)),))
 
     def _read_adoption(self, budget: Budget) -> MatterRuling:
         """Return the ruling that an adopted version's own rows amount to."""
-        cells = amending.map_cells(queries.load_plan(self.session, budget))
+        cells = amendments.map_cells(queries.load_plan(self.session, budget))
         return self._build_adoption(budget, {name: cells[name].ore for name in budget.amended_from or ()})
 
     def _load_ruled(self, ruling: MatterRuling) -> BudgetPlan:
         plan = self._load_unamended(self.row)
-        return replace(amending.amend(plan, amending.find_changes(plan, ruling.terms)), is_ruled=True)
+        return replace(amendments.amend(plan, amendments.find_changes(plan, ruling.terms)), is_ruled=True)
 
     def check_ruling(self, ruling: MatterRuling) -> None:
         super().check_ruling(ruling)
         if ruling.verdict is not Verdict.ADOPT:
             return
-        amending.check_changes(self._load_unamended(self.row), ruling.terms)
+        amendments.check_changes(self._load_unamended(self.row), ruling.terms)
         if ruling.terms and self.row.held:
             raise DomainError("budget.held")
         if not self._load_ruled(ruling).by_line():
@@ -196,7 +196,7 @@ class BudgetMatter(Matter):
     def compare_with_annexes(self, record_id: int, annexes: Sequence[Mapping[str, Any]]) -> str:
         versions = queries.list_versions(self.session, self.year.year)
         budget = next((budget for budget in versions if budget.adopted_by_id == record_id), None)
-        return comparing.compare_with_annexes(self.session, budget, annexes) if budget else ""
+        return annex_comparison.compare_with_annexes(self.session, budget, annexes) if budget else ""
 
     @property
     def path(self) -> str:
@@ -216,7 +216,7 @@ class BudgetMatter(Matter):
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Propose the latest version to a meeting."""
         version = self.year.version_id
-        adopting.propose_budget(self.session, actor=actor, budget=self.row, version=version, meeting_id=meeting_id)
+        proposal.propose_budget(self.session, actor=actor, budget=self.row, version=version, meeting_id=meeting_id)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
         pass

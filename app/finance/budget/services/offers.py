@@ -14,7 +14,7 @@ from app.finance.budget import documents
 from app.funding.figures.services import build_word_data
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
-from app.meetings.agenda.domain.offers import DocumentData, ReportOffer, list_report_offers
+from app.meetings.agenda.domain.annexes.annex_offers import DocumentData, ReportOffer, list_report_offers
 from app.meetings.agenda.queries import ItemRow
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from app.decisions.matters.services import gate
 from app.finance.budget import queries
 from app.finance.budget.models import Budget
 from app.finance.budget.services import lock_budget_year, require_editable
-from app.finance.budget.services.adopting import load_decidable_plan
 from app.finance.budget.services.matter import BudgetMatter
+from app.finance.budget.services.proposal import load_decidable_plan
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

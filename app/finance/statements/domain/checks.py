@@ -10,10 +10,10 @@ from app.finance.books.domain.charts import PlacementSuggestion
 from app.finance.books.domain.checks import OpeningGap, describe_odd_start
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor, whole_kronor
+from app.finance.budget.domain.contribution_shares import MemberShare
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
-from app.finance.budget.domain.sharing import MemberShare
-from app.finance.ledger.domain.standing import compute_equity_limit
 from app.finance.ledger.domain.year_end import Reconciliation
+from app.finance.ledger.domain.year_summary import compute_equity_limit
 from app.finance.statements.domain import FailedCheck, Frozen, earlier_form, operations
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.display import compute_percent, format_count

@@ -12,13 +12,13 @@ from app.association.organisation.domain import grant_terms
 from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.funding.agreements.domain.instalments import MONTHS_IN_ARREARS, divide_year
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
-from app.funding.applications.domain.changes import Grant, Line, compute_difference, sum_by_year
-from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.domain.call_form import Rhythm
+from app.funding.applications.domain.grant_changes import Grant, Line, compute_difference, sum_by_year
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.core.state_machine import StateMachine, Transition
-from app.kernel.text.notation import Block
-from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.rich.notation import Block
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 
 
 class AgreementState(StrEnum):

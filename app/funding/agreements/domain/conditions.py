@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from itertools import takewhile
 
 from app.association.register.domain.wording import format_as_subclause
-from app.kernel.text.notation import Block, Notation
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.notation import Block, Notation
+from app.kernel.text.rich.rich_text import RichText
 from app.kernel.text.swedish import capfirst
 
 

@@ -5,7 +5,7 @@ from sqlalchemy.orm import Session
 from app.documents.files.models import FileVersion
 from app.documents.screening import queries as screening
 from app.funding.applications import queries
-from app.funding.applications.domain.tailoring import FormPreset
+from app.funding.applications.domain.call_form import FormPreset
 from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.mail.pdfs import MAX_ATTACHED_BYTES

@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.queries import find_agreement
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
 from app.funding.rulings.queries import find_sent_letter

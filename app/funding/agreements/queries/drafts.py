@@ -20,7 +20,7 @@ from app.funding.agreements.queries import signatory as signatory_queries
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import GRANTED, budget
 from app.funding.applications.domain.answers import read_signatory
-from app.funding.applications.domain.changes import Change, Line, Topic, sum_by_year
+from app.funding.applications.domain.grant_changes import Change, Line, Topic, sum_by_year
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money

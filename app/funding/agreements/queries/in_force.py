@@ -8,16 +8,16 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import domain
-from app.funding.agreements.queries import carrying, list_changes_under_way
+from app.funding.agreements.queries import carry_overs, list_changes_under_way
 from app.funding.applications import queries
-from app.funding.applications.domain import WriterPart, changes
+from app.funding.applications.domain import WriterPart, grant_changes
 from app.funding.applications.domain.budget import ApplicationBudget, read_budget
-from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Change, Grant, Line, Topic
+from app.funding.applications.domain.grant_changes import CHANGE_GRACE_PERIOD, Change, Grant, Line, Topic
 from app.funding.applications.models import Application, Collaborator
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.reports import queries as reports
 from app.funding.reports.queries.acceptance import load_reported_costs
@@ -72,7 +72,9 @@ class InForce:
         late_moves = self.moved_since(change)
         advances = Counter(self.paid) - Counter(self.released)
         minimums = Counter(
-            changes.reallocate_advances(advances, change.before.plus(late_moves), after.plus(late_moves), self.used)
+            grant_changes.reallocate_advances(
+                advances, change.before.plus(late_moves), after.plus(late_moves), self.used
+            )
         )
         # Released money cannot be moved. Ending the initiative replaces a release on an unpaid
         # line.
@@ -86,14 +88,14 @@ class InForce:
         late_moves = self.moved_since(change)
         before = change.before.plus(late_moves)
         advances = (Counter(self.paid) - Counter(self.released)) & Counter(before.amounts)
-        moved = Counter(changes.reallocate_advances(advances, before, after.plus(late_moves), self.used))
+        moved = Counter(grant_changes.reallocate_advances(advances, before, after.plus(late_moves), self.used))
         moved.subtract(advances)
-        return changes.sum_by_year(moved)
+        return grant_changes.sum_by_year(moved)
 
     def list_shortfalls(self, change: Change, after: Grant) -> list[dict[str, Any]]:
         """List the details of each line that a change would leave below what it must keep."""
         minimums = self.compute_minimum_amounts(change, after)
-        return list(changes.list_lines_below_paid(change.before.amounts, after.amounts, minimums))
+        return list(grant_changes.list_lines_below_paid(change.before.amounts, after.amounts, minimums))
 
     def is_written_by(self, actor: Actor) -> bool:
         """Return whether the actor is one of the owner's writers, not just a commenter."""
@@ -141,7 +143,7 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
         moved=moves,
         used=used,
         released=_without_zeros(payments.map_released_by_line(session, initiative)),
-        carried=carrying.sum_carried_by_line(session, initiative),
+        carried=carry_overs.sum_carried_by_line(session, initiative),
         applications=applications,
         agreed_applications=[application for application in applications if application.id in agreed_ids],
         people=initiatives.list_owner_side(session, initiative),
@@ -159,12 +161,12 @@ def describe_money_left_behind(session: Session, current: InForce, grant: Grant,
     """Warn of the money that ``grant`` leaves unused in years that no extension carries; empty if there is none."""
     initiative = db.require(initiatives.find_initiative_for_application(session, current.applications[0].id))
     costs = load_reported_costs(session, initiative)
-    carried_years = carrying.map_carrying_years(session, initiative)
+    carried_years = carry_overs.map_carrying_years(session, initiative)
     unused = Counter(grant.amounts)
     unused.subtract(costs.reported)
     unused.subtract(current.released)
     amounts = []
-    for year, ore in changes.sum_by_year(unused).items():
+    for year, ore in grant_changes.sum_by_year(unused).items():
         if ore > 0 and year < carries_from and year not in carried_years:
             amount = f"{format_kronor(ore)} för {year}"
             amounts.append(amount if costs.covers(year) else f"högst {amount} (året är inte färdigrapporterat)")

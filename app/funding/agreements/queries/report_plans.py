@@ -15,8 +15,8 @@ from app.documents.confirmations.queries import is_confirmed
 from app.funding.agreements import domain, queries
 from app.funding.agreements.domain import USUAL_RULES, PlannedReport, ReportRules, Terms
 from app.funding.agreements.queries import in_force
-from app.funding.applications.domain.changes import Topic
-from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.domain.call_form import Rhythm
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock

@@ -14,7 +14,7 @@ from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, Payme
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.documents.sealing.services.mailing import can_convert
+from app.documents.sealing.services.email_pdfs import can_convert
 from app.documents.signed_papers.queries import describe_scans
 from app.documents.signed_papers.services import CheckedScan, compare_upload
 from app.funding.agreements import queries, services
@@ -36,7 +36,7 @@ from app.funding.agreements.routes import notes
 from app.funding.agreements.routes.with_letter import find_unsent_letter
 from app.funding.agreements.services import welcome_owner
 from app.funding.applications import documents, notifications, routes
-from app.funding.applications.domain import Access, tailoring
+from app.funding.applications.domain import Access, call_form
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_APPLICATION, SUBMIT_APPLICATION
 from app.funding.applications.queries.doubts import list_doubts
@@ -47,15 +47,15 @@ from app.funding.rulings.services import letters
 from app.kernel.core import settings
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound, format_error
-from app.kernel.database import db, editing
+from app.kernel.database import db, edit_conflicts
 from app.kernel.http.authz import authorize, require_actor
 from app.kernel.http.forms import VersionForm, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.kernel.mail import outbox
 from app.kernel.mail.statuses import UNDELIVERED_STATES, MailState
-from app.kernel.text.notes import Note
+from app.kernel.text.margin_notes import Note
 from app.kernel.text.search_terms import try_parse_date
-from app.kernel.text.sensitive import SensitiveFinding
+from app.kernel.text.sensitive_content import SensitiveFinding
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.agenda.queries import get_meeting
 
@@ -76,7 +76,7 @@ def letter(application: Application, _: Access) -> ViewResponse:
         _approve_findings(application, _get_letter_or_404(application)[1])
         return routes.redirect_to_page("applications.letter", application.id)
     decision, context = _get_letter_or_404(application)
-    sent_letter, version = (ruling_queries.find_letter(session, decision.id), editing.content_version(context))
+    sent_letter, version = (ruling_queries.find_letter(session, decision.id), edit_conflicts.content_version(context))
     if sent_letter and request.method == "POST":
         raise DomainError("agreement.letter_sent")
     form = LetterForm(version=version)
@@ -222,12 +222,12 @@ def agreement(application: Application, _: Access) -> ViewResponse:
     open_points = drafts.list_open_points(session, application, draft)
     context = build_agreement_context(session, application, draft)
     holding_note = notes.find_blocking_question(session, application, draft)
-    shown_version = editing.content_version(context)
+    shown_version = edit_conflicts.content_version(context)
     form = build_agreement_form(
         draft,
         _list_parts_to_change(open_points),
         drafts.sum_granted_by_year(session, application),
-        tailoring.get_form_cost_categories(application.form),
+        call_form.get_form_cost_categories(application.form),
         version=row.version_id if row else 0,
         agreement_id=row.id if row else None,
         other_amounts=drafts.list_other_amounts(session, application, draft),
@@ -360,7 +360,10 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
         return routes.redirect_to_page("applications.agreement", application.id)
     if action not in _STEPS:
         raise NotFound
-    if action == "offer" and VersionForm(version=editing.content_version(_get_context_or_404(application))).is_stale():
+    if (
+        action == "offer"
+        and VersionForm(version=edit_conflicts.content_version(_get_context_or_404(application))).is_stale()
+    ):
         return routes.redirect_to_page("applications.agreement", application.id)
     return _take_step(application, action)
 

@@ -26,13 +26,13 @@ from app.funding.agreements.queries import drafts, report_plans
 from app.funding.agreements.queries.late_days import find_late_days
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.changes import Topic
-from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.domain.call_form import Rhythm
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.ui import setting_url
+from app.kernel.text.margin_notes import Answer, Note, NoteKind
 from app.kernel.text.named_days import find_named_days, find_yearly_days, is_about_reporting
-from app.kernel.text.notes import Answer, Note, NoteKind
 from app.kernel.text.swedish import format_day, join_words
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from app.funding.applications.documents import Context
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.services import letters
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +24,7 @@ class UnsentLetter:
     @property
     def version(self) -> str:
         """A checksum that shows whether the letter has changed since the page was loaded."""
-        return str(editing.content_version([self.context, self.obstacle]))
+        return str(edit_conflicts.content_version([self.context, self.obstacle]))
 
 
 def find_unsent_letter(session: Session, application: Application) -> UnsentLetter | None:

@@ -13,6 +13,7 @@ from datetime import date
 from typing import Any
 
 from app.funding.applications.domain.budget import FINANCING_FORMS
+from app.funding.applications.domain.error_messages import AnswerError, AnswerErrorList, Path
 from app.funding.applications.domain.form import (
     BUDGET,
     COST_CATEGORIES,
@@ -22,11 +23,10 @@ from app.funding.applications.domain.form import (
     Section,
     get_cost_categories,
 )
-from app.funding.applications.domain.refusals import AnswerError, AnswerErrorList, Path
 from app.kernel.core.errors import DomainError
-from app.kernel.text import cleaning, parsing, sensitive
-from app.kernel.text.rich_text import has_own_blocks
-from app.kernel.text.stored_text import count_characters, pack_texts, spell_out_links, unpack_texts
+from app.kernel.text import cleaning, parsing, sensitive_content
+from app.kernel.text.rich.rich_text import has_own_blocks
+from app.kernel.text.rich.stored_text import count_characters, pack_texts, spell_out_links, unpack_texts
 
 
 def parse_organisation_number(text: str) -> str:
@@ -48,7 +48,7 @@ def parse_organisation_number(text: str) -> str:
 def parse_bankgiro(text: str) -> str:
     """Normalise a bankgiro number to "670-6600" or "5051-4900"; raises DomainError."""
     digits = _strip_to_digits(text)
-    if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not sensitive.is_luhn_valid(digits):
+    if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not sensitive_content.is_luhn_valid(digits):
         raise DomainError("application.bad_bankgiro")
     return f"{digits[:-4]}-{digits[-4:]}"
 
@@ -56,7 +56,7 @@ def parse_bankgiro(text: str) -> str:
 def parse_plusgiro(text: str) -> str:
     """Normalise a plusgiro number to "4 15 63-8"; raises DomainError."""
     digits = _strip_to_digits(text)
-    if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not sensitive.is_luhn_valid(digits):
+    if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not sensitive_content.is_luhn_valid(digits):
         raise DomainError("application.bad_plusgiro")
     leading_digits, check_digit = digits[:-1], digits[-1]
     odd = len(leading_digits) % 2
@@ -67,7 +67,7 @@ def parse_plusgiro(text: str) -> str:
 def parse_cfar(text: str) -> str:
     """Normalise a workplace's CFAR number to eight digits; raises DomainError."""
     digits = _strip_to_digits(text)
-    if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not sensitive.is_luhn_valid(digits):
+    if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not sensitive_content.is_luhn_valid(digits):
         raise DomainError("application.bad_cfar")
     return digits
 
@@ -118,7 +118,7 @@ def parse_text(field: Field, value: Any, path: Path, errors: AnswerErrorList) ->
         errors.add(path, "application.too_long", length=length, limit=field.limit)
     # Rule F4, rule F6. A telephone number may look like a date with a check digit by chance.
     elif field.name != TELEPHONE:
-        for number in sensitive.find_personal_numbers(spell_out_links(text)):
+        for number in sensitive_content.find_personal_numbers(spell_out_links(text)):
             if number not in errors.fine:
                 errors.add(path, "application.personal_number", number=number)
                 break
@@ -418,7 +418,7 @@ def list_personal_numbers(answers: Any) -> list[str]:
 def _iter_personal_numbers(value: Any) -> Iterator[str]:
     """Yield personnummer-like numbers in nested answers, skipping telephone fields."""
     if isinstance(value, str):
-        yield from sensitive.find_personal_numbers(cleaning.clean_text(spell_out_links(value)))
+        yield from sensitive_content.find_personal_numbers(cleaning.clean_text(spell_out_links(value)))
     elif isinstance(value, Mapping):
         for name, inner in unpack_texts(value).items():
             yield from () if name == TELEPHONE else _iter_personal_numbers(inner)

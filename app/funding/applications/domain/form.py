@@ -3,7 +3,7 @@
 The answers of one section are one mapping of field name to value. A value is a string, a whole
 number, an ISO date as a string, öre as a whole number, a list of strings, or, for rows, a list of
 such mappings. An answer that has not been given is left out or None, never "".
-Running text may have its blocks beside it (``kernel.text.stored_text``).
+Running text may have its blocks beside it (``kernel.text.rich.stored_text``).
 An entry of ``FORMS`` never changes, since earlier applications keep theirs, and each is built from the one
 before. So edit no page below: add a version, as docs/development/how-to.md shows.
 """

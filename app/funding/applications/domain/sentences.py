@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from app.kernel.core.money import format_kronor
-from app.kernel.text.notation import Block
+from app.kernel.text.rich.notation import Block
 from app.kernel.text.swedish import join_words
 
 

@@ -14,10 +14,10 @@ from wtforms import FieldList, FormField, RadioField, SelectField, StringField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
-from app.funding.applications.domain import merging, refusals, tailoring
+from app.funding.applications.domain import call_form, concurrent_edits, error_messages
 from app.funding.applications.domain.answers import YES_NO_WORDS, list_personal_numbers, parse_answers
+from app.funding.applications.domain.error_messages import KIND_CODE
 from app.funding.applications.domain.form import Answers, Field, FieldType, Section
-from app.funding.applications.domain.refusals import KIND_CODE
 from app.kernel.database import db
 from app.kernel.database.wordings import Owner
 from app.kernel.http import autosave
@@ -35,7 +35,7 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 from app.kernel.text import parsing
-from app.kernel.text.stored_text import read_value
+from app.kernel.text.rich.stored_text import read_value
 
 
 def _resolve_choice(field: Any, text: str) -> str:
@@ -154,7 +154,7 @@ class SectionForm(Form):
     def set_baseline(self, answers: Answers, version: int) -> None:
         """Record the version and answers being edited, to merge a concurrent save later."""
         self.version.data = version
-        self.seen.data = pack_fingerprints(merging.compute_fingerprints(answers))
+        self.seen.data = pack_fingerprints(concurrent_edits.compute_fingerprints(answers))
 
     @property
     def seen_answers(self) -> dict[str, str] | None:
@@ -168,7 +168,7 @@ class SectionForm(Form):
     def compute_saved_fingerprints(self) -> dict[str, str]:
         """Return the fingerprints of what the page holds; a skipped answer keeps its old one."""
         skipped = self.reset_names
-        saved = merging.compute_fingerprints(parse_answers(self.page, self.content())[0])
+        saved = concurrent_edits.compute_fingerprints(parse_answers(self.page, self.content())[0])
         before = self.seen_answers or saved
         return {name: digest for name, digest in saved.items() if name not in skipped} | {
             name: digest for name, digest in before.items() if name in skipped
@@ -197,13 +197,13 @@ class SectionForm(Form):
         self._reset_invalid_fields()
         return not parse_answers(self.page, self.content())[1]
 
-    def show_kind_problems(self, problems: Sequence[refusals.FormProblem]) -> None:
+    def show_kind_problems(self, problems: Sequence[error_messages.FormProblem]) -> None:
         """Show problems with the chosen application kind beside that field."""
         for problem in problems:
             if problem.code == KIND_CODE:
                 self[problem.field].errors = [problem.text]
 
-    def show_errors(self, errors: Sequence[refusals.AnswerError]) -> None:
+    def show_errors(self, errors: Sequence[error_messages.AnswerError]) -> None:
         """Attach each error to its field, or to the summary when it has none."""
         for error in errors:
             field = self.find_field(error.path)
@@ -213,7 +213,7 @@ class SectionForm(Form):
             elif not autosave.own_errors(field):
                 field.errors = [*field.errors, error.text]
 
-    def find_field(self, path: refusals.Path) -> Any:
+    def find_field(self, path: error_messages.Path) -> Any:
         """Return the form field at an answer's path, or None."""
         field: Any = self
         for step in path:
@@ -250,14 +250,14 @@ def _get_field_value(field: Field, bound_field: Any) -> Any:
 
 @lru_cache(maxsize=256)
 def _get_cached_form_class(
-    tailored_form: tailoring.TailoredForm, key: str, municipalities: tuple[str, ...]
+    tailored_form: call_form.TailoredForm, key: str, municipalities: tuple[str, ...]
 ) -> type[SectionForm]:
     """Build the form class once per page and set of kommuner; the questions never change."""
-    return build_form_class(db.or_404(tailoring.find_section(tailored_form, key)), municipalities)
+    return build_form_class(db.or_404(call_form.find_section(tailored_form, key)), municipalities)
 
 
 def build_section_form(
-    tailored_form: tailoring.TailoredForm,
+    tailored_form: call_form.TailoredForm,
     key: str,
     *,
     places: Sequence[str],

@@ -10,14 +10,14 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
 from app.funding.applications import domain, models
-from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, changes, form
-from app.funding.applications.domain.differences import FieldChange, compare_with_granted
-from app.funding.applications.domain.in_short import end_sentence
+from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, form, grant_changes
+from app.funding.applications.domain.answer_diff import FieldChange, compare_with_granted
+from app.funding.applications.domain.summary_line import end_sentence
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, FormerCollaborator, Submission
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
 ADDS_TIME = cast(Application.ends_on, String) > Application.own_form[("change", "ends_on")].as_string()
@@ -125,7 +125,7 @@ def map_answers_by_application(
 @prepared
 def _select_answers(*, application_ids: list[int]) -> Statement:
     section = models.ApplicationSection
-    is_borrowed = section.key.in_(changes.OWNER_PAGES) & (changes.Topic.OWNER.value != TOPIC)
+    is_borrowed = section.key.in_(grant_changes.OWNER_PAGES) & (grant_changes.Topic.OWNER.value != TOPIC)
     return (
         select(Application.id, section)
         .join(section, section.application_id.in_([Application.id, PEOPLE_ID]))
@@ -340,7 +340,7 @@ def list_application_chain(session: Session, application: Application) -> list[A
 
 def get_owner_answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
     """Return the pages about the organisation and its contacts."""
-    return {key: page for key, page in get_answers(session, application_id).items() if key in changes.OWNER_PAGES}
+    return {key: page for key, page in get_answers(session, application_id).items() if key in grant_changes.OWNER_PAGES}
 
 
 def get_inherited_answers(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
@@ -353,7 +353,7 @@ def get_inherited_answers(session: Session, earlier: Application) -> dict[str, d
     return {
         key: section_answers
         for key, section_answers in earlier_answers.items()
-        if key not in {form.BUDGET, changes.CHANGE, changes.AMOUNTS}
+        if key not in {form.BUDGET, grant_changes.CHANGE, grant_changes.AMOUNTS}
     }
 
 

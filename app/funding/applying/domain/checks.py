@@ -12,12 +12,12 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.funding.applications.domain import ApplicationKind, budget, tailoring
+from app.funding.applications.domain import ApplicationKind, budget, call_form
 from app.funding.applications.domain.answers import TRUNCATION_MARK
+from app.funding.applications.domain.call_form import Requirement, TailoredForm, find_section
 from app.funding.applications.domain.calls import compute_last_day
+from app.funding.applications.domain.error_messages import KIND_CODE, FormProblem, build_error, build_warning
 from app.funding.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, FieldType, Section
-from app.funding.applications.domain.refusals import KIND_CODE, FormProblem, build_error, build_warning
-from app.funding.applications.domain.tailoring import Requirement, TailoredForm, find_section
 from app.kernel.core.money import NBSP
 
 
@@ -29,16 +29,16 @@ def check_application(
     ``today`` decides which state aid counts; ``continues_grant`` means that the application was
     begun from a granted initiative. An application without errors may be submitted.
     """
-    form = tailoring.narrow_form_to_answers(form, content)
-    pages = tailoring.list_sections(form)
+    form = call_form.narrow_form_to_answers(form, content)
+    pages = call_form.list_sections(form)
     problems = [problem for page in pages for problem in _check_required(page, content)]
     cross_page_problems = [problem for check in _CHECKS for problem in check(content, today)]
     if not continues_grant:
         cross_page_problems += [*_check_kind(content), *_check_start(content, today)]
     problems += [problem for problem in cross_page_problems if _applies_to_form(form, problem)]
-    for attachment in tailoring.list_missing_attachments(form, attached_titles):
-        problems.append(build_error(tailoring.FILES, "file", "attachment", f"Lägg till bilagan ”{attachment.label}”."))
-    order = [*(page.key for page in pages), tailoring.FILES]
+    for attachment in call_form.list_missing_attachments(form, attached_titles):
+        problems.append(build_error(call_form.FILES, "file", "attachment", f"Lägg till bilagan ”{attachment.label}”."))
+    order = [*(page.key for page in pages), call_form.FILES]
     return tuple(sorted(problems, key=lambda problem: order.index(problem.section)))
 
 
@@ -280,7 +280,7 @@ def compute_section_states(
         levels.setdefault(problem.section, set()).add(problem.level)
     return {
         page.key: _compute_section_state(bool(content.get(page.key)), levels.get(page.key, set()))
-        for page in tailoring.list_sections(form)
+        for page in call_form.list_sections(form)
     }
 
 

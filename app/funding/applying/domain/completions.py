@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.funding.applications.domain import PENDING, ApplicationState, changes
-from app.funding.applications.domain.tailoring import FILES, TailoredForm, list_sections, list_selectable_sections
+from app.funding.applications.domain import PENDING, ApplicationState, grant_changes
+from app.funding.applications.domain.call_form import FILES, TailoredForm, list_sections, list_selectable_sections
 from app.kernel.core.days import working_day_on_or_after
 from app.kernel.core.errors import DomainError
 
@@ -59,7 +59,7 @@ def map_section_titles(form: TailoredForm) -> dict[str, str]:
 def map_all_section_titles(version: int) -> dict[str, str]:
     """Map every possible page of a form version to its title, even if a call omits it."""
     title_by_key = {page.key: page.title for page in list_selectable_sections(version)}
-    return title_by_key | changes.TITLES | {FILES: _FILES_TITLE}
+    return title_by_key | grant_changes.TITLES | {FILES: _FILES_TITLE}
 
 
 def suggest_due_date(today: date) -> date:

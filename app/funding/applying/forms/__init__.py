@@ -9,8 +9,8 @@ from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
-from app.funding.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPart, tailoring
-from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
+from app.funding.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPart, call_form
+from app.funding.applications.domain.grant_changes import TOPIC_WORDS, Topic
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call
@@ -173,7 +173,7 @@ class AttachmentForm(NumbersForm):
     )
 
     @classmethod
-    def for_requested(cls, attachments: Iterable[tailoring.CustomQuestion]) -> Self:
+    def for_requested(cls, attachments: Iterable[call_form.CustomQuestion]) -> Self:
         """Build the form, with a choice among the requested attachments if there are any."""
         form = cls()
         names = [attachment.label for attachment in attachments]

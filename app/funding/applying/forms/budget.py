@@ -14,8 +14,8 @@ from app.funding.applications.domain.budget import (
     parse_financier,
     read_budget,
 )
+from app.funding.applications.domain.error_messages import Path
 from app.funding.applications.domain.form import COST_CATEGORIES, Answers, Section, get_cost_categories
-from app.funding.applications.domain.refusals import Path
 from app.funding.applications.forms.section import DropdownField, RowForm, SectionForm
 from app.kernel.database.wordings import Owner
 from app.kernel.http.forms import MAX_TEXT_LENGTH, MoneyField, TextField

@@ -7,7 +7,7 @@ from typing import Any, Self
 from wtforms import Field, RadioField
 from wtforms.validators import InputRequired
 
-from app.funding.applications.domain.tailoring import START_WORDS, FormPreset
+from app.funding.applications.domain.call_form import START_WORDS, FormPreset
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
 from app.kernel.http.forms import ConfirmForm, DateField, Form, LongTextField, ProseField

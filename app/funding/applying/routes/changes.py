@@ -5,7 +5,7 @@ from flask import request, url_for
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, models, policies, queries
-from app.funding.applications.domain.changes import TOPIC_HELP, Topic, build_declined_table
+from app.funding.applications.domain.grant_changes import TOPIC_HELP, Topic, build_declined_table
 from app.funding.applications.routes import ONE, application_view, get_application_or_404, pages, redirect_to_page
 from app.funding.applying.forms import WHOLE_FORM, DeclineForm, TopicForm
 from app.funding.applying.routes import redirect_to_section

@@ -7,8 +7,8 @@ from sqlalchemy.orm import Session
 
 from app.funding.applications import notifications, policies, routes
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access, CompletionState, tailoring
-from app.funding.applications.domain.differences import compare_answers
+from app.funding.applications.domain import Access, CompletionState, call_form
+from app.funding.applications.domain.answer_diff import compare_answers
 from app.funding.applications.models import Application, CompletionRequest, Submission
 from app.funding.applications.queries import calls as call_queries
 from app.funding.applying import queries
@@ -81,7 +81,7 @@ def ask_for_whole(application: Application, _: Access) -> ViewResponse:
             application_id=application.id,
             form=calls[form_choice].form
             if form_choice in calls
-            else tailoring.build_preset_form(tailoring.FormPreset(form_choice)),
+            else call_form.build_preset_form(call_form.FormPreset(form_choice)),
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):

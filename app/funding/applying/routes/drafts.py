@@ -12,16 +12,16 @@ from app.documents.files import services as file_services
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
-from app.funding.applications.domain import Access, differences, merging, refusals, tailoring
+from app.funding.applications.domain import Access, answer_diff, call_form, concurrent_edits, error_messages
 from app.funding.applications.domain.budget import describe_imbalance
-from app.funding.applications.domain.changes import AMOUNTS, Change, get_amount_field_name, sum_by_year
-from app.funding.applications.domain.form import BUDGET, Answers, FieldType, Section
-from app.funding.applications.domain.tailoring import (
+from app.funding.applications.domain.call_form import (
     FILES,
     TailoredForm,
     list_requested_attachments,
     narrow_form_to_answers,
 )
+from app.funding.applications.domain.form import BUDGET, Answers, FieldType, Section
+from app.funding.applications.domain.grant_changes import AMOUNTS, Change, get_amount_field_name, sum_by_year
 from app.funding.applications.forms.rows import rebuild_form_after_row_action
 from app.funding.applications.forms.section import SectionForm, build_section_form, pack_fingerprints
 from app.funding.applications.models import Application, ApplicationSection
@@ -36,7 +36,7 @@ from app.funding.applying.domain.checks import Progress, SectionState, compute_p
 from app.funding.applying.domain.completions import map_section_titles
 from app.funding.applying.forms import AttachmentForm
 from app.funding.applying.forms.budget import BudgetForm, build_budget_form
-from app.funding.applying.routes import collaborators, detaching
+from app.funding.applying.routes import collaborators, misfiled_attachments
 from app.funding.applying.services import drafts
 from app.funding.applying.services.submissions import check_answers
 from app.kernel.core import clock
@@ -65,7 +65,7 @@ class FormNavigation:
     titles: Mapping[str, str]
     states: Mapping[str, SectionState]
     # The errors and warnings on all pages.
-    lacks: Sequence[refusals.FormProblem]
+    lacks: Sequence[error_messages.FormProblem]
     writable: bool
     completion_requests: Mapping[str, str]
     # The number of unsettled comments, by page key.
@@ -78,7 +78,7 @@ class FormNavigation:
         """Return how many parts are done."""
         return compute_progress(self.states)
 
-    def list_problems(self, key: str) -> list[refusals.FormProblem]:
+    def list_problems(self, key: str) -> list[error_messages.FormProblem]:
         """List the problems on one page."""
         return [problem for problem in self.lacks if problem.section == key]
 
@@ -146,14 +146,14 @@ _PAGE = f"{application_routes.ONE}/del/<key>"
 def section(application: Application, access: Access, key: str) -> ViewResponse:
     """Show one form page: editable for those who may write, otherwise read-only."""
     rows = application_queries.map_section_rows_by_key(db.session(), application.id)
-    page = db.or_404(tailoring.find_section(_get_narrowed_form(application, rows), key))
+    page = db.or_404(call_form.find_section(_get_narrowed_form(application, rows), key))
     navigation = _load_navigation(application, access, rows)
     if access.can_edit_page(key) and require_actor().may(WRITE_APPLICATION, access):
         return _render_section_page(page, navigation, _build_page_form(application, page, rows))
     return render_template(
         "funding/applying/section_read.html",
         page=page,
-        answers=differences.format_section_answers(page, _get_section_answers(rows, key)),
+        answers=answer_diff.format_section_answers(page, _get_section_answers(rows, key)),
         **navigation.build_page_context(key),
     )
 
@@ -165,7 +165,7 @@ def save_section(application_id: int, key: str) -> ViewResponse:
     application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     rows = application_queries.map_section_rows_by_key(db.session(), application.id)
-    page = db.or_404(tailoring.find_section(_get_narrowed_form(application, rows), key))
+    page = db.or_404(call_form.find_section(_get_narrowed_form(application, rows), key))
     form = _build_page_form(application, page, rows)
     action = request.form.get("do", "")
     if rebuilt_form := rebuild_form_after_row_action(form, MultiDict(request.form), action):
@@ -224,7 +224,7 @@ def _build_autosave_response(form: SectionForm, row: ApplicationSection) -> View
     builds on the old version.
     """
     fingerprints = form.compute_saved_fingerprints()
-    is_current = fingerprints == merging.compute_fingerprints(row.content)
+    is_current = fingerprints == concurrent_edits.compute_fingerprints(row.content)
     version = row.version_id if is_current else form.version.data or 0
     return autosave_ok(form, version=version, hidden={"seen": pack_fingerprints(fingerprints)})
 
@@ -353,7 +353,7 @@ def remove_file(application_id: int, file_id: int) -> ViewResponse:
     access = application_queries.load_access(db.session(), application)
     may_write = require_actor().may(WRITE_APPLICATION, access) and access.can_edit_page(FILES)
     if require_actor().may(HANDLE_APPLICATION, access) and not may_write and not application.moved_in:
-        return detaching.detach_file(application, access, file_id)
+        return misfiled_attachments.detach_file(application, access, file_id)
     application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     if not access.can_edit_page(FILES):

@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries
-from app.funding.applications.domain.changes import Change, Topic
+from app.funding.applications.domain.grant_changes import Change, Topic
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
 from app.kernel.core.actor import Actor

@@ -28,7 +28,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db, erasure
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 
 if TYPE_CHECKING:
     from app.association.accounts.models import Person

@@ -13,9 +13,9 @@ from app.documents.files import services as files
 from app.documents.kinds import KOMPLETTERING
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import CompletionEvent, CompletionState, tailoring
-from app.funding.applications.domain.differences import compare_answers
-from app.funding.applications.domain.refusals import FormProblem
+from app.funding.applications.domain import CompletionEvent, CompletionState, call_form
+from app.funding.applications.domain.answer_diff import compare_answers
+from app.funding.applications.domain.error_messages import FormProblem
 from app.funding.applications.models import Application, CompletionPoint, CompletionRequest, Submission
 from app.funding.applications.notifications import build_application_url, get_screening_place
 from app.funding.applications.services import (
@@ -29,13 +29,13 @@ from app.funding.applying.documents import build_completion_context
 from app.funding.applying.domain import completions
 from app.funding.applying.services.drafts import sync_summary_columns
 from app.funding.applying.services.submissions import check_answers, create_submission, register_submission
-from app.funding.preparation.services.notices import tell_of_completion
+from app.funding.preparation.services.opinions.change_notices import tell_of_completion
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.kernel.mail.templating import render_email
-from app.kernel.text.stored_text import spell_out_links
+from app.kernel.mail.templates import render_email
+from app.kernel.text.rich.stored_text import spell_out_links
 from app.kernel.text.swedish import format_day, pluralize
 
 _record_audit = audit_log.Recorder("completion")
@@ -147,7 +147,7 @@ def request_full_application(
     *,
     actor: Actor,
     application_id: int,
-    form: tailoring.TailoredForm,
+    form: call_form.TailoredForm,
     due_on: date,
     message: str = "",
 ) -> CompletionRequest:
@@ -159,14 +159,14 @@ def request_full_application(
         DomainError: ``completion.no_idea``, and what :func:`request_completion` refuses.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    if application.form.start is not tailoring.FormPreset.IDEA:
+    if application.form.start is not call_form.FormPreset.IDEA:
         raise DomainError("completion.no_idea")
-    application.form_version, application.own_form = form.version, tailoring.serialize_form(form)
-    points = [(page.key, page.lead) for page in tailoring.list_sections(form)]
+    application.form_version, application.own_form = form.version, call_form.serialize_form(form)
+    points = [(page.key, page.lead) for page in call_form.list_sections(form)]
     attachments_text = "\n".join(
-        f"Lägg till bilagan ”{attachment.label}”." for attachment in tailoring.list_requested_attachments(form)
+        f"Lägg till bilagan ”{attachment.label}”." for attachment in call_form.list_requested_attachments(form)
     )
-    points.append((tailoring.FILES, attachments_text or "Lägg till de bilagor som ni vill skicka med."))
+    points.append((call_form.FILES, attachments_text or "Lägg till de bilagor som ni vill skicka med."))
     return request_completion(
         session,
         actor=actor,
@@ -351,7 +351,7 @@ def list_changed_page_keys(session: Session, application: Application, completio
     requested_keys = {point.key for point in completion.points}
     changed = {key for key in requested_keys if (before["sections"].get(key) or {}) != (current_answers.get(key) or {})}
     # An attachment may be what was asked for on any page.
-    return frozenset(changed | ({tailoring.FILES} if current_hashes != submitted_hashes else set()))
+    return frozenset(changed | ({call_form.FILES} if current_hashes != submitted_hashes else set()))
 
 
 def mark_read(session: Session, *, actor: Actor, application_id: int, number: int) -> CompletionRequest:

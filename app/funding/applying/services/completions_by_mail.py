@@ -23,12 +23,12 @@ from app.funding.applications.policies import READ_APPLICATION
 from app.funding.applications.services import advance_request, register_in_case
 from app.funding.applying import queries
 from app.funding.applying.domain.completions import suggest_due_date
-from app.funding.applying.services import attachments, completions, detaching
+from app.funding.applying.services import attachments, completions, misfiled_attachments
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 from app.kernel.text.swedish import format_day, join_words
 
 if TYPE_CHECKING:
@@ -139,7 +139,9 @@ def _list_emailed_files(session: Session, completion: CompletionRequest) -> list
     before = _load_checksums(session, completion, completion.before_number)
     after = _load_checksums(session, completion, db.require(completion.answer_number))
     attached = application_queries.list_attachments(session, completion.application_id)
-    return [row for row in attached if row.file_version.sha256 in after - before and detaching.came_by_email(row)]
+    return [
+        row for row in attached if row.file_version.sha256 in after - before and misfiled_attachments.came_by_email(row)
+    ]
 
 
 def reopen_request(session: Session, *, actor: Actor, application_id: int, number: int) -> None:
@@ -149,7 +151,9 @@ def reopen_request(session: Session, *, actor: Actor, application_id: int, numbe
     if not can_reopen(session, completion):
         raise DomainError("completion.cannot_reopen")
     for attachment in _list_emailed_files(session, completion):
-        detaching.set_detached(session, actor, application_id=application_id, file_id=attachment.id, detached=True)
+        misfiled_attachments.set_detached(
+            session, actor, application_id=application_id, file_id=attachment.id, detached=True
+        )
     # ``before_number`` is the version that the request asks about, and ``answer_number`` the one that answered it.
     completion.before_number = db.require(completion.answer_number)
     completion.answer_number = completion.answered_at = completion.read_at = completion.is_answered_by_mail = None

@@ -14,7 +14,7 @@ from app.funding.agreements import services as agreement_services
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent
-from app.funding.applications.domain.changes import build_declined_table, format_table_markup
+from app.funding.applications.domain.grant_changes import build_declined_table, format_table_markup
 from app.funding.applications.models import Application
 from app.funding.applying import documents, queries
 from app.funding.rulings import queries as ruling_queries
@@ -22,7 +22,7 @@ from app.funding.rulings.services import proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import services as agenda_services
 

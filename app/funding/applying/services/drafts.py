@@ -16,24 +16,24 @@ from app.funding.applications import domain, models, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain.answers import list_personal_numbers, parse_answers
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.changes import (
-    AMOUNTS,
-    OWNER_PAGES,
-    Change,
-    build_initial_amounts,
-    compute_requested_grant,
-    sum_applied_by_year,
-)
-from app.funding.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
-from app.funding.applications.domain.merging import ConflictRow, build_conflict_rows, merge_answers
-from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import (
+from app.funding.applications.domain.call_form import (
     FILES,
     FormPreset,
     TailoredForm,
     build_preset_form,
     find_section,
     serialize_form,
+)
+from app.funding.applications.domain.concurrent_edits import ConflictRow, build_conflict_rows, merge_answers
+from app.funding.applications.domain.error_messages import AnswersRefused
+from app.funding.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
+from app.funding.applications.domain.grant_changes import (
+    AMOUNTS,
+    OWNER_PAGES,
+    Change,
+    build_initial_amounts,
+    compute_requested_grant,
+    sum_applied_by_year,
 )
 from app.funding.applications.models import Application, ApplicationPlace, ApplicationSection, AppliedYear
 from app.funding.applications.queries import calls
@@ -51,7 +51,7 @@ from app.kernel.core.actor import Actor, is_office, is_preparatory_member
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import db
 from app.kernel.text.json_notation import parse_iso_date
-from app.kernel.text.stored_text import pack_texts, unpack_texts
+from app.kernel.text.rich.stored_text import pack_texts, unpack_texts
 from app.kernel.text.swedish import pluralize
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.domain.departures import Outcome
 from app.association.organisation.services.duties import Duty
 from app.funding.applications import notifications
 from app.funding.applications.domain import WriterPart

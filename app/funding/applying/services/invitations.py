@@ -25,7 +25,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import db
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.mail.templates import queue_rendered, render_email
 
 PATH = "/svara/medverka"  # the proxy does not log /svara/ (docs/operations/security.md)
 _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts

@@ -18,7 +18,7 @@ from app.funding.applying.models import Question
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 
 _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"
 

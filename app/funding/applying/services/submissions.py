@@ -23,10 +23,10 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import RECEIVED_TITLE, ApplicationState, changes, form
+from app.funding.applications.domain import RECEIVED_TITLE, ApplicationState, form, grant_changes
+from app.funding.applications.domain.call_form import FormPreset, list_requested_attachments
+from app.funding.applications.domain.error_messages import FormProblem, build_error, build_warning
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
-from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
-from app.funding.applications.domain.tailoring import FormPreset, list_requested_attachments
 from app.funding.applications.models import Application, EarlierCall, Submission
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.services import (
@@ -42,17 +42,17 @@ from app.funding.applying.services import questions
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments.queries.costs import read_balance
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.services.notices import release_group
+from app.funding.preparation.services.opinions.change_notices import release_group
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, errors
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.minutes.services import leaving_out
+from app.meetings.minutes.services.paragraphs import omitted_items
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -183,19 +183,21 @@ def _check_change(
     if is_draft and (obstacle := queries.find_change_obstacle(session, application, in_force)):
         yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:  # the short form, for other dates, amounts or another owner
-        requested = changes.compute_requested_grant(change, content)
+        requested = grant_changes.compute_requested_grant(change, content)
         minimums = in_force.compute_minimum_amounts(change, requested) if in_force else {}
-        yield from changes.check_change(change, content, minimums)
-        yield from changes.list_change_warnings(change, content, in_force.used if in_force else {})
+        yield from grant_changes.check_change(change, content, minimums)
+        yield from grant_changes.list_change_warnings(change, content, in_force.used if in_force else {})
         if in_force and (sentence := describe_change_leaving_money(session, in_force, change, requested)):
-            yield build_warning(changes.AMOUNTS, "", "change.left_behind", capfirst(sentence))
-        if in_force and change.topic is changes.Topic.OWNER:
+            yield build_warning(grant_changes.AMOUNTS, "", "change.left_behind", capfirst(sentence))
+        if in_force and change.topic is grant_changes.Topic.OWNER:
             initiative = db.require(find_initiative_for_application(session, in_force.applications[0].id))
             if (balance := read_balance(session, initiative)).ore:
-                yield build_warning(changes.CHANGE, "", "change.balance", balance.handover_sentence)
+                yield build_warning(grant_changes.CHANGE, "", "change.balance", balance.handover_sentence)
     elif in_force:  # the full form, which can only add time and money
         inherited_starts_on = in_force.applications[-1].starts_on
-        yield from changes.check_full_form_change(in_force.grant, content, inherited_starts_on=inherited_starts_on)
+        yield from grant_changes.check_full_form_change(
+            in_force.grant, content, inherited_starts_on=inherited_starts_on
+        )
 
 
 _PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
@@ -483,8 +485,8 @@ def withdraw_application(
     case_id = application.case_id
     is_office = actor.may(HANDLE_APPLICATION)
     may_have_paragraph = is_office and application.state in application_domain.UNDECIDED
-    if case_id and may_have_paragraph and leaving_out.can_record_withdrawal(session, case_id):
-        leaving_out.record_withdrawal(session, actor=actor, case_id=case_id)
+    if case_id and may_have_paragraph and omitted_items.can_record_withdrawal(session, case_id):
+        omitted_items.record_withdrawal(session, actor=actor, case_id=case_id)
     if completion := application_queries.find_open_completion_request(session, application.id):
         log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
@@ -524,5 +526,7 @@ def check_withdrawal_allowed(
         return None
     if not actor.may(HANDLE_APPLICATION):
         return DomainError("application.board_treats_it")
-    is_untreated = leaving_out.can_record_withdrawal(session, application_queries.get_case_id(application), received_on)
+    is_untreated = omitted_items.can_record_withdrawal(
+        session, application_queries.get_case_id(application), received_on
+    )
     return None if is_untreated else DomainError("application.board_has_treated_it")

@@ -10,10 +10,10 @@ from app.documents.word.stamps import Origin, read_origin
 from app.funding.calls.domain.word_form import Block, Notice, Unread
 from app.kernel.core.errors import DomainError
 from app.kernel.core.read_ahead import reusable
-from app.kernel.text import word_reader
-from app.kernel.text.editor_tree import BREAK, flatten_breaks
 from app.kernel.text.office_archive import LimitError, open_archive
-from app.kernel.text.rewording import format_item
+from app.kernel.text.rich.apply_edits import format_item
+from app.kernel.text.rich.editor_tree import BREAK, flatten_breaks
+from app.kernel.text.word import word_reader
 
 _STRUCK_THROUGH_NOTICE = "Texten är överstruken och är inte med."
 _TEXT_BOX_NOTICE = "Texten står i en textruta. Kontrollera att den har kommit med under rätt fråga."

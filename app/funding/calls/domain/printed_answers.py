@@ -10,9 +10,9 @@ from typing import Any, NamedTuple
 from app.funding.applications.domain import budget
 from app.funding.applications.domain.form import Answers, Field, FieldType
 from app.kernel.core.money import format_kronor
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText
-from app.kernel.text.stored_text import BLOCKS_SUFFIX, read_value
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
+from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX, read_value
 from app.kernel.text.word_diff import TextPiece, diff_words
 
 

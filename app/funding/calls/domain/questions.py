@@ -4,9 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from app.funding.agreements import domain as agreement_domain
-from app.funding.applications.domain import tailoring
-from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, FieldType, Section
-from app.funding.applications.domain.tailoring import (
+from app.funding.applications.domain import call_form
+from app.funding.applications.domain.call_form import (
     CustomQuestion,
     FormPreset,
     Place,
@@ -14,11 +13,12 @@ from app.funding.applications.domain.tailoring import (
     Rhythm,
     TailoredForm,
 )
+from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, FieldType, Section
 from app.kernel.core.errors import DomainError
 from app.kernel.text.cleaning import BULLET
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText
-from app.kernel.text.stored_text import read_value
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
+from app.kernel.text.rich.stored_text import read_value
 
 SENTENCES = {
     "call_form.no_question": "Skriv frågan, eller ta bort raden.",
@@ -47,23 +47,23 @@ SORT_WORDS = {
     FieldType.CHOICE: "Ett val",
     FieldType.CHOICES: "Flera val",
 }
-_FILES = Section(tailoring.FILES, "Bilagor", "Bilagor som ni vill ha till ansökan.")
+_FILES = Section(call_form.FILES, "Bilagor", "Bilagor som ni vill ha till ansökan.")
 _OWN = "own"
 _ASK = "ask_"  # before the names of questions: here they are no dates, ages or telephones
 
 
 def list_editable_parts(form: TailoredForm) -> tuple[Section, ...]:
     """List every form page that can be customised, with the attachments last."""
-    return (*tailoring.list_selectable_sections(form.version), _FILES)
+    return (*call_form.list_selectable_sections(form.version), _FILES)
 
 
 def build_overview_editor(form: TailoredForm) -> Section:
     """Build the editor page for included pages, cost categories, reporting and terms."""
-    mandatory_pages = {page for page, _ in tailoring.get_mandatory_questions(form.start)}
+    mandatory_pages = {page for page, _ in call_form.get_mandatory_questions(form.start)}
     optional_pages = {
         page.key: page.title
-        for page in tailoring.list_selectable_sections(form.version)
-        if page.key not in {tailoring.MORE, *mandatory_pages}
+        for page in call_form.list_selectable_sections(form.version)
+        if page.key not in {call_form.MORE, *mandatory_pages}
     }
     return Section(
         "form",
@@ -140,7 +140,7 @@ def get_default_requirement(page: Section, question: Field) -> Requirement:
 
 
 def _iter_adjustable_questions(form: TailoredForm, page: Section) -> Iterator[Field]:
-    mandatory = tailoring.get_mandatory_questions(form.start)
+    mandatory = call_form.get_mandatory_questions(form.start)
     return (question for question in page.fields if (page.key, question.name) not in mandatory)
 
 
@@ -174,7 +174,7 @@ def _build_requirement_choices(page: Section, question: Field) -> Mapping[str, s
 
 
 def _build_custom_questions_field(page: Section) -> Field:
-    is_file = page.key == tailoring.FILES
+    is_file = page.key == call_form.FILES
     columns = [
         Field("label", "Bilaga" if is_file else "Fråga", FieldType.LINE, limit=200),
         Field("help", "Hjälptext", FieldType.LINE, required=False, limit=300),

@@ -11,15 +11,15 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate
 from typing import Any
 
-from app.funding.applications.domain import INHERITING, answers, budget, refusals, tailoring
+from app.funding.applications.domain import INHERITING, answers, budget, call_form, error_messages
 from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, FieldType, Section
 from app.funding.calls.domain import printed_answers
 from app.funding.calls.domain.printed_answers import PrintedRow
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
-from app.kernel.text import cleaning, parsing, unread
-from app.kernel.text.rewording import fold_line, measure_likeness, reword
-from app.kernel.text.stored_text import BLOCKS_SUFFIX, count_characters
+from app.kernel.text import cleaning, parsing, skipped_content
+from app.kernel.text.rich.apply_edits import fold_line, measure_likeness, reword
+from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX, count_characters
 
 SENTENCES = {
     "paper.not_word": ("Bara Word-filer (.docx) kan läsas in. Öppna blanketten och spara den i det formatet."),
@@ -80,11 +80,11 @@ _BUDGET_HELP = {
 }
 
 
-def list_printed_pages(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
+def list_printed_pages(form: call_form.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
     """List the pages with all choices and columns spelt out; ``places`` are kommuner."""
     return tuple(
         replace(page, fields=tuple(_expand_question(page, question, places) for question in page.fields))
-        for page in tailoring.list_sections(form)
+        for page in call_form.list_sections(form)
     )
 
 
@@ -189,7 +189,7 @@ def parse_filled_form(
     ):
         current_reader = readers.get(_normalise(block), current_reader) if isinstance(block, str) else current_reader
         if isinstance(block, Unread):
-            form_import.left.append(ImportNote(pages[0].key, unread.HEADING, block.text))
+            form_import.left.append(ImportNote(pages[0].key, skipped_content.HEADING, block.text))
         elif isinstance(block, Notice):
             (current_reader or next(iter(readers.values()))).add_note(_quote(block.text), block.why)
         elif current_reader and not isinstance(block, str):
@@ -488,7 +488,7 @@ def _parse_answer(question: Field, text: str) -> Any:
             message = "Välj ett av alternativen, och bara ett."
             raise parsing.ParseError(message)
         return chosen[0]
-    errors = refusals.AnswerErrorList()
+    errors = error_messages.AnswerErrorList()
     value = answers.parse_answer(question, _READERS.get(question.sort, _join_lines)(text), (), errors)
     if errors:
         raise parsing.ParseError(errors[0].text)

@@ -4,9 +4,9 @@ from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for
 
-from app.funding.applications.domain import ApplicationState, tailoring
+from app.funding.applications.domain import ApplicationState, call_form
+from app.funding.applications.domain.call_form import START_WORDS
 from app.funding.applications.domain.calls import CallState
-from app.funding.applications.domain.tailoring import START_WORDS
 from app.funding.applications.forms import NamedForm
 from app.funding.applications.models import Application, Call
 from app.funding.applications.policies import BEGIN_APPLICATION, MANAGE_CALLS, READ_PUBLIC
@@ -84,7 +84,7 @@ def call_new() -> ViewResponse:
             services.create_and_publish_call if request.form.get("do") == "publish" else services.create_call,
             actor=require_actor(),
             facts=form.to_facts(),
-            start=calls_by_id.get(form.start.data) or tailoring.FormPreset(form.start.data),
+            start=calls_by_id.get(form.start.data) or call_form.FormPreset(form.start.data),
         )
     ):
         message = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."

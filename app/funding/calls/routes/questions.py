@@ -5,9 +5,9 @@ from typing import Any
 from flask import render_template, request, url_for
 from werkzeug.datastructures import MultiDict
 
-from app.funding.applications.domain import tailoring
+from app.funding.applications.domain import call_form
+from app.funding.applications.domain.call_form import START_WORDS
 from app.funding.applications.domain.form import Section
-from app.funding.applications.domain.tailoring import START_WORDS
 from app.funding.applications.forms.rows import rebuild_form_after_row_action
 from app.funding.applications.forms.section import SectionForm, build_filled_form, build_form_class
 from app.funding.applications.models import Call
@@ -63,27 +63,27 @@ def _save_on_submit(form: SectionForm, call: Call, part: Section | None) -> bool
     )
 
 
-def describe_form_size(form: tailoring.TailoredForm) -> str:
+def describe_form_size(form: call_form.TailoredForm) -> str:
     """Describe a form's size: "9 delar med 31 frågor"."""
-    sections = tailoring.list_sections(form)
-    number = sum(len(page.fields) for page in sections) + len(tailoring.list_requested_attachments(form))
+    sections = call_form.list_sections(form)
+    number = sum(len(page.fields) for page in sections) + len(call_form.list_requested_attachments(form))
     return f"{len(sections)} delar med {number} frågor"
 
 
 def _build_part_link(call: Call, part: Section) -> dict[str, Any]:
     """Build one form page's entry for the ``link_list`` macro."""
     form, custom_count = call.form, len(call.form.list_custom_questions(part.key))
-    section = tailoring.find_section(form, part.key)
+    section = call_form.find_section(form, part.key)
     left_out = not section and part.key in form.left_out
-    count = custom_count if part.key == tailoring.FILES else len(section.fields) if section else 0
-    singular, plural = ("bilaga", "bilagor") if part.key == tailoring.FILES else ("fråga", "frågor")
+    count = custom_count if part.key == call_form.FILES else len(section.fields) if section else 0
+    singular, plural = ("bilaga", "bilagor") if part.key == call_form.FILES else ("fråga", "frågor")
     note = f"{count} {singular if count == 1 else plural}" if count else f"Inga {plural}"
-    if custom_count and part.key != tailoring.FILES:
+    if custom_count and part.key != call_form.FILES:
         note += f", varav {custom_count} {'egen' if custom_count == 1 else 'egna'}"
     return {
         "href": url_for("applications.call_part", call_id=call.id, key=part.key),
         "text": part.title,
-        "note": "" if left_out and part.key != tailoring.FILES else note,
+        "note": "" if left_out and part.key != call_form.FILES else note,
         "state": "Inte med" if left_out else "",
         "kind": "skipped" if left_out else "",
     }
@@ -119,7 +119,7 @@ def call_start(call_id: int) -> ViewResponse:
         services.reset_form_to_preset,
         actor=require_actor(),
         call_id=call_id,
-        start=tailoring.FormPreset(form.start.data),
+        start=call_form.FormPreset(form.start.data),
     ):
         call = calls.get_call(db.session(), call_id)
         return render_template("funding/calls/call_start.html", form=form, call=call), 422

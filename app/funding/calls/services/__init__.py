@@ -7,8 +7,8 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.funding.applications import services
+from app.funding.applications.domain.call_form import FormPreset, build_preset_form, serialize_form
 from app.funding.applications.domain.calls import CriteriaStatus, compare_criteria
-from app.funding.applications.domain.tailoring import FormPreset, build_preset_form, serialize_form
 from app.funding.applications.models import Call
 from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import Colleague, record_audit
@@ -18,7 +18,7 @@ from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +69,7 @@ def edit_call(
     _validate_facts(facts)
     call = get_call(session, call_id)
     before = call.terms
-    earlier = editing.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
+    earlier = edit_conflicts.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
     if earlier is None:
         return 0
     verb = "ställde in" if call.is_called_off and not before.is_called_off else "ändrade"

@@ -20,13 +20,13 @@ from app.funding.applications.queries import get_application_for_update
 from app.funding.applications.queries.calls import compare_with_call, get_call
 from app.funding.applications.services import record_audit
 from app.funding.calls import queries
-from app.funding.preparation.services import notices as reviewers
+from app.funding.preparation.services.opinions import change_notices as reviewers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import editing
-from app.kernel.mail.templating import Email, render_email
-from app.kernel.text.stored_text import spell_out_links
+from app.kernel.database import edit_conflicts
+from app.kernel.mail.templates import Email, render_email
+from app.kernel.text.rich.stored_text import spell_out_links
 from app.kernel.text.swedish import format_day, join_words, pluralize
 
 
@@ -112,7 +112,7 @@ def map_unnotified_changes(session: Session, call_id: int | None = None) -> dict
 
 def compute_unnotified_version(session: Session, call_id: int) -> int:
     """Return a checksum of the unsettled changes, so that a page that has missed a later change is refused."""
-    return editing.content_version([row.id for row in _list_unsettled(session, call_id)])
+    return edit_conflicts.content_version([row.id for row in _list_unsettled(session, call_id)])
 
 
 def settle_notices(session: Session, *, actor: Actor, call_id: int, tell: bool) -> int:

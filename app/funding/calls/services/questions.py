@@ -4,24 +4,24 @@ from collections.abc import Mapping
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import answers, merging, refusals, tailoring
+from app.funding.applications.domain import answers, call_form, concurrent_edits, error_messages
+from app.funding.applications.domain.call_form import START_WORDS
 from app.funding.applications.domain.form import Answers, Section
-from app.funding.applications.domain.tailoring import START_WORDS
 from app.funding.applications.models import Call
 from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import record_audit
 from app.funding.calls.domain import questions
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import editing
-from app.kernel.text.sensitive import scan_data
+from app.kernel.database import edit_conflicts
+from app.kernel.text.sensitive_content import scan_data
 
 
-def reset_form_to_preset(session: Session, *, actor: Actor, call_id: int, start: tailoring.FormPreset) -> None:
+def reset_form_to_preset(session: Session, *, actor: Actor, call_id: int, start: call_form.FormPreset) -> None:
     """Replace a call's form with a preset; the audit log keeps the old one."""
     call = get_call(session, call_id)
     log_text = f"bytte frågorna i utlysningen {call.title} till {START_WORDS[start].lower()}"
-    _store_form(session, actor, call, tailoring.build_preset_form(start), log_text)
+    _store_form(session, actor, call, call_form.build_preset_form(start), log_text)
 
 
 def change_form(
@@ -50,14 +50,14 @@ def change_form(
     stored_answers = questions.get_part_answers(form, part) if part else questions.get_overview_answers(form)
     new_answers, errors = answers.parse_answers(page, content)
     if errors:
-        raise refusals.AnswersRefused(errors)
+        raise error_messages.AnswersRefused(errors)
     if call.version_id != version:
-        merged = merging.merge_answers(
+        merged = concurrent_edits.merge_answers(
             page, new_answers, answers.parse_answers(page, stored_answers)[0], base_fingerprints
         )
         if merged.disputed:
-            fields = merging.build_conflict_rows(page, merged, content, stored_answers)
-            editing.ensure_current(session, call, version=version, fields=fields)
+            fields = concurrent_edits.build_conflict_rows(page, merged, content, stored_answers)
+            edit_conflicts.ensure_current(session, call, version=version, fields=fields)
         new_answers = merged.answers
     new_form = (
         questions.apply_part_answers(form, part, new_answers)
@@ -70,8 +70,8 @@ def change_form(
     _store_form(session, actor, call, new_form, f"ändrade {part_text} i utlysningen {call.title}")
 
 
-def _store_form(session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, log_text: str) -> None:
+def _store_form(session: Session, actor: Actor, call: Call, form: call_form.TailoredForm, log_text: str) -> None:
     """Store the call's form if it has changed, and log the previous one."""
     if form != call.form:
-        before, call.own_form = call.own_form, tailoring.serialize_form(form)
+        before, call.own_form = call.own_form, call_form.serialize_form(form)
         record_audit(session, actor, call, "change_form", log_text, before=before)

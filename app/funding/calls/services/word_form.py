@@ -13,7 +13,7 @@ from app.documents.sealing import services as sealing
 from app.documents.sealing.queries import find_export_by_sha256
 from app.documents.word import marks
 from app.funding.applications import models
-from app.funding.applications.domain import tailoring
+from app.funding.applications.domain import call_form
 from app.funding.calls import queries
 from app.funding.calls.documents import build_blank_form_context
 from app.kernel.core import clock
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-def render_blank_form(session: Session, form: tailoring.TailoredForm, call: models.Call | None) -> RenderedFile:
+def render_blank_form(session: Session, form: call_form.TailoredForm, call: models.Call | None) -> RenderedFile:
     """Render the blank Word form, without storing it."""
     context = build_blank_form_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)

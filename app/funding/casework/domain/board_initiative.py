@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from datetime import date
 
 from app.association.register.domain.amounts import list_named_amounts
-from app.funding.applications.domain.changes import Grant, compute_difference, sum_by_year
+from app.funding.applications.domain.grant_changes import Grant, compute_difference, sum_by_year
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.text.named_days import find_named_days, list_impossible_days

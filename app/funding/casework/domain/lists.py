@@ -8,11 +8,11 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from app.funding.applications import domain
-from app.funding.applications.domain import ENDED, PENDING, changes
+from app.funding.applications.domain import ENDED, PENDING, grant_changes
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.initiatives.domain import InitiativeState, get_signed_status
 from app.kernel.core.clock import local_date
-from app.kernel.text.table_writer import Cell, Ore
+from app.kernel.text.spreadsheets.table_writer import Cell, Ore
 
 
 class StateGroup(StrEnum):
@@ -104,7 +104,7 @@ class ApplicationListRow(NamedTuple):
     @property
     def title(self) -> str:
         """Return its name, with what a change is about."""
-        return changes.format_title(self.name, self.topic, adds_time=self.adds_time)
+        return grant_changes.format_title(self.name, self.topic, adds_time=self.adds_time)
 
     @property
     def word(self) -> str:

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import Any
 
-from app.funding.applications.domain import differences, tailoring
+from app.funding.applications.domain import answer_diff, call_form
 from app.funding.applications.domain.form import Content, Field, FieldType
-from app.kernel.text.table_writer import Cell, Ore
+from app.kernel.text.spreadsheets.table_writer import Cell, Ore
 
-Submitted = tuple[tailoring.TailoredForm, Content]
+Submitted = tuple[call_form.TailoredForm, Content]
 
 
 def build_columns(
@@ -27,10 +27,10 @@ def build_columns(
     return list(labels.values()), rows
 
 
-def _list_answers(form: tailoring.TailoredForm, content: Content) -> Iterator[tuple[Field, Any]]:
+def _list_answers(form: call_form.TailoredForm, content: Content) -> Iterator[tuple[Field, Any]]:
     """Yield (field, answer) for each of the form's custom questions."""
     own_names = {question.name for _, question in form.custom_questions}
-    for page in tailoring.list_sections(form):
+    for page in call_form.list_sections(form):
         for field in page.fields:
             if field.name in own_names:
                 yield field, (content.get(page.key) or {}).get(field.name)
@@ -45,4 +45,4 @@ def _to_cell(field: Field, value: Any) -> Cell:
         return int(value)
     if field.sort is FieldType.DAY:
         return date.fromisoformat(value)
-    return differences.format_answer(field, value)
+    return answer_diff.format_answer(field, value)

@@ -10,7 +10,8 @@ from enum import StrEnum
 
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.changes import (
+from app.funding.applications.domain.form import BUDGET, Content
+from app.funding.applications.domain.grant_changes import (
     AMOUNTS,
     CHANGE,
     EXTENDING_TOPICS,
@@ -21,7 +22,6 @@ from app.funding.applications.domain.changes import (
     compute_requested_grant,
     sum_by_year,
 )
-from app.funding.applications.domain.form import BUDGET, Content
 from app.kernel.core.errors import DomainError
 
 SENTENCES = {

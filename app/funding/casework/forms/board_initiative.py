@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from wtforms.validators import DataRequired
 
 from app.funding.casework.forms.registration import RegistrationForm
-from app.funding.casework.services.received import Received
+from app.funding.casework.services.received_files import Received
 
 
 def offer_meetings(form: RegistrationForm, meetings: Mapping[int, str], meeting_id: int) -> None:

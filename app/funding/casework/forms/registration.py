@@ -13,14 +13,14 @@ from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.validators import Optional
 
 from app.funding.applications import domain
-from app.funding.applications.domain import DecisionKind, Stance, changes
+from app.funding.applications.domain import DecisionKind, Stance, grant_changes
 from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.error_messages import AnswersRefused
 from app.funding.applications.domain.form import BUDGET, IN_SHORT, PURPOSES, Content
-from app.funding.applications.domain.refusals import AnswersRefused
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Application
 from app.funding.casework.domain.registration import Destination, GivenPosition, GivenProposal, Registration, Routing
-from app.funding.casework.services.received import Received
+from app.funding.casework.services.received_files import Received
 from app.funding.rulings.domain import GRANTING, REASONED
 from app.funding.rulings.queries import find_applied_end
 from app.kernel.core import clock
@@ -307,23 +307,29 @@ class ExtensionForm(RegistrationForm):
     reason = TextField("Skäl för ändringen, i en mening")
     new_cost = TextField("Namn på ny kostnad", description="Bara om medel ska gå till något nytt.")
 
-    change: changes.Change
+    change: grant_changes.Change
 
     @classmethod
     def for_grant(
-        cls, application_id: int, grant: changes.Grant, *, begun: bool, answers: Content | None = None
+        cls, application_id: int, grant: grant_changes.Grant, *, begun: bool, answers: Content | None = None
     ) -> Self:
         """Build the form with a field for each cost and year, filled from the grant or the ``answers`` to amend."""
-        change = changes.Change(changes.Topic.TIME, grant, begun)
+        change = grant_changes.Change(grant_changes.Topic.TIME, grant, begun)
         # A grant that has begun keeps its start date. The page hides that field, so it is replaced by an optional one.
         fields: dict[str, Any] = {"starts_on": DateField("Startdatum")} if begun else {}
         for row, cost in enumerate([*grant.texts, "Ny kostnad"], start=1):
             for year in change.years:
-                fields[changes.get_amount_field_name(year, row)] = MoneyField(f"{cost}, {year}")
-        initial = {"starts_on": grant.starts_on, "ends_on": grant.ends_on, **changes.build_initial_amounts(change)}
+                fields[grant_changes.get_amount_field_name(year, row)] = MoneyField(f"{cost}, {year}")
+        initial = {
+            "starts_on": grant.starts_on,
+            "ends_on": grant.ends_on,
+            **grant_changes.build_initial_amounts(change),
+        }
         if answers:
-            requested = changes.compute_requested_grant(changes.Change(changes.Topic.MONEY, grant, begun), answers)
-            initial = {**answers[changes.CHANGE], **answers[changes.AMOUNTS]}
+            requested = grant_changes.compute_requested_grant(
+                grant_changes.Change(grant_changes.Topic.MONEY, grant, begun), answers
+            )
+            initial = {**answers[grant_changes.CHANGE], **answers[grant_changes.AMOUNTS]}
             new_cost = initial.get(f"text_{len(change.rows) + 1}")
             initial |= {"starts_on": requested.starts_on, "ends_on": requested.ends_on, "new_cost": new_cost}
         form = cls.with_fields(fields | _build_proposal_fields(change.years), data=initial)
@@ -338,4 +344,7 @@ class ExtensionForm(RegistrationForm):
             answers["starts_on"] = str(self.starts_on.data)
         amounts = {field.name: field.data for year in self.years for field in self.list_amount_fields(year)}
         amounts[f"text_{len(self.change.rows) + 1}"] = self.new_cost.data
-        return {changes.CHANGE: answers, changes.AMOUNTS: {name: value for name, value in amounts.items() if value}}
+        return {
+            grant_changes.CHANGE: answers,
+            grant_changes.AMOUNTS: {name: value for name, value in amounts.items() if value},
+        }

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, case, exists, func, 
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.register.models import Record, RecordFile
-from app.decisions.matters.queries.shared import holds_record
+from app.decisions.matters.queries.shared_paragraphs import holds_record
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain
@@ -19,7 +19,7 @@ from app.funding.rulings.models import ApplicationDecision, DecisionLetter, Reco
 from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 

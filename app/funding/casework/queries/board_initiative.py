@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import get_board
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.funding_cases import is_about_terms
-from app.decisions.matters.queries import describe_paragraph, shared, unruled
+from app.decisions.matters.queries import describe_paragraph, missing_rulings, shared_paragraphs
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
 
@@ -21,13 +21,13 @@ def list_deciding_paragraphs(session: Session) -> list[tuple[str, DecisionRecord
     return [
         (paragraph.heading, describe_paragraph(session, paragraph, case_id=0, record_id=0))
         for meeting_id in session.scalars(latest.limit(_MEETINGS_OFFERED)).all()
-        for paragraph, _ in unruled.list_paragraphs(session, board_id, meeting_id)
-        if any(map(is_about_terms, shared.map_typed_clauses(paragraph, ()).values()))
+        for paragraph, _ in missing_rulings.list_paragraphs(session, board_id, meeting_id)
+        if any(map(is_about_terms, shared_paragraphs.map_typed_clauses(paragraph, ()).values()))
     ]
 
 
 def find_signed_paragraph(session: Session, paragraph_id: int) -> Paragraph | None:
     """Return a § if it is the board's and everybody has signed it."""
     paragraph = session.get(Paragraph, paragraph_id)
-    signed = unruled.list_paragraphs(session, get_board(session).id, paragraph.meeting_id) if paragraph else ()
+    signed = missing_rulings.list_paragraphs(session, get_board(session).id, paragraph.meeting_id) if paragraph else ()
     return next((row for row, _ in signed if row is paragraph), None)

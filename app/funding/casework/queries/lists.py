@@ -37,7 +37,7 @@ from app.funding.rulings.models import ApplicationDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db, text_search
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text import cleaning, search_terms
 
 PAGE_SIZE = 50

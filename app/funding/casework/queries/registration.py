@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files.models import FileVersion
 from app.funding.applications.domain import UNDECIDED
-from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD
+from app.funding.applications.domain.grant_changes import CHANGE_GRACE_PERIOD
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_application_for_case
 from app.funding.applying.queries import list_applications_with
@@ -23,11 +23,11 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import get_meeting
-from app.meetings.agenda.queries.agenda import list_item_annexes
-from app.meetings.agenda.queries.earlier import list_paragraph_annexes
+from app.meetings.agenda.queries.items.agenda import list_item_annexes
+from app.meetings.agenda.queries.items.earlier_items import list_paragraph_annexes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import has_locked_ruling
-from app.meetings.minutes.queries.writing import get_paragraph
+from app.meetings.minutes.queries.draft_rows import get_paragraph
 
 
 @dataclass(frozen=True, slots=True)

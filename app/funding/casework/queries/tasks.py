@@ -13,7 +13,7 @@ from app.funding.applications.models import Application, Collaborator, Completio
 from app.funding.applications.queries import HAS_LEFT, WORKS_ON
 from app.funding.applying.models import Question
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def list_unanswered_questions(session: Session) -> Sequence[Question]:

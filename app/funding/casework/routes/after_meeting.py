@@ -29,7 +29,7 @@ from app.funding.rulings.domain import GRANTING
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import format_error
-from app.kernel.database import db, editing
+from app.kernel.database import db, edit_conflicts
 from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
@@ -106,7 +106,7 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
         run=send,
         question=Question.OWN_LINES,
         # Without the last day to appeal, which a notice adds in an earlier turn of the same press.
-        version=editing.content_version([{**context, "overklagande": get_charter(session).how_to_appeal}, note]),
+        version=edit_conflicts.content_version([{**context, "overklagande": get_charter(session).how_to_appeal}, note]),
     )
 
 
@@ -235,7 +235,7 @@ def _add_offer(
     if unnumbered := [party["namn"] for party in (context["forbund"], context["huvudman"]) if not party["orgnr"]]:
         note += f" Organisationsnummer saknas för {join_words(unnumbered)} och behöver fyllas i för hand."
     # The notes are left out, since sending another agreement can answer them. What they are about is in the context.
-    version = editing.content_version([context, note])
+    version = edit_conflicts.content_version([context, note])
     if preview.has_open_notes:
         note = f"Har obesvarade frågor. {note}"
     return replace(row, note=note, run=offer, version=version, is_ticked=not preview.has_open_notes)

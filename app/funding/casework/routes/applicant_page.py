@@ -13,7 +13,7 @@ from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications import domain, policies, queries
-from app.funding.applications.domain.tailoring import FILES
+from app.funding.applications.domain.call_form import FILES
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_attachments
 from app.funding.applications.queries.calls import find_call_changes

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, make_response, redirect, render_template, request, url_for
 
-from app.decisions.matters.queries import describe_paragraph, findings, shared
+from app.decisions.matters.queries import describe_paragraph, findings, shared_paragraphs
 from app.decisions.matters.routes import find_paragraph_url
-from app.decisions.matters.services.stating import find_waiting_change
+from app.decisions.matters.services.late_rulings import find_waiting_change
 from app.funding.agreements.queries import in_force
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
@@ -23,9 +23,9 @@ from app.funding.casework.forms.board_initiative import offer_clauses, offer_mee
 from app.funding.casework.forms.registration import ExtensionForm, NewApplicationForm, RegistrationForm
 from app.funding.casework.queries import board_initiative as queries
 from app.funding.casework.queries.registration import find_origin, list_running_grants
-from app.funding.casework.routes.registering import build_origin_url, map_meeting_choices
+from app.funding.casework.routes.registration import build_origin_url, map_meeting_choices
 from app.funding.casework.services import board_initiative as services
-from app.funding.casework.services.received import Received
+from app.funding.casework.services.received_files import Received
 from app.funding.initiatives.queries import find_initiative_for_case
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -123,13 +123,15 @@ def _handle(
 ) -> ViewResponse:
     """Show the form for the terms, and save them as a proposal, a correction or what a signed § has decided."""
     session = db.session()
-    link = shared.find_shared(session, db.require(edited.case_id)) if edited else None
+    link = shared_paragraphs.find_shared(session, db.require(edited.case_id)) if edited else None
     paragraph = queries.find_signed_paragraph(session, (link and link.paragraph_id) or _get_id("paragraf"))
     origin = None if paragraph else find_origin(session, item_id=_get_id("punkt"), paragraph_id=_get_id("paragraf"))
     name = current.applications[-1].name if current else ""
     offer_meetings(form, map_meeting_choices(session), _get_id("sammantrade"))
     if paragraph:
-        clauses = shared.map_typed_clauses(paragraph, shared.list_corrections(session, paragraph.id))
+        clauses = shared_paragraphs.map_typed_clauses(
+            paragraph, shared_paragraphs.list_corrections(session, paragraph.id)
+        )
         offer_clauses(form, clauses, name, link.clause_positions if link else None)
     else:
         require_reason(form)

@@ -33,7 +33,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, flash_and_redirect, redirect_to
-from app.kernel.text.table_writer import CSV_MIMETYPE, XLSX_MIMETYPE, to_csv, to_xlsx
+from app.kernel.text.spreadsheets.table_writer import CSV_MIMETYPE, XLSX_MIMETYPE, to_csv, to_xlsx
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative

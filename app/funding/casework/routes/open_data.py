@@ -15,7 +15,7 @@ from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.database import db
 from app.kernel.http.authz import requires
 from app.kernel.http.web import download
-from app.kernel.text.table_writer import CSV_MIMETYPE, to_csv
+from app.kernel.text.spreadsheets.table_writer import CSV_MIMETYPE, to_csv
 
 grants = Blueprint("grants", __name__)
 _PLACE = "/beviljade-insatser"

@@ -8,11 +8,11 @@ from flask import url_for
 
 from app.association.register.services.hooks import map_decision_urls
 from app.funding.applications.domain import STANCE_WORDS
-from app.funding.applications.domain.changes import describe_applied_amount
+from app.funding.applications.domain.grant_changes import describe_applied_amount
 from app.funding.applications.models import Application
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
-from app.funding.initiatives.queries.granted import GrantRow, list_grants
+from app.funding.initiatives.queries.grants import GrantRow, list_grants
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain.vat import format_with_vat

@@ -10,14 +10,14 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel, compute_registration_deadline
 from app.association.register.services.hooks import map_decision_urls
-from app.decisions.matters.queries.shared import find_shared
+from app.decisions.matters.queries.shared_paragraphs import find_shared
 from app.decisions.matters.routes import list_between_notes
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
 from app.funding.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
-from app.funding.applications.domain.changes import describe_applied_amount
+from app.funding.applications.domain.call_form import FILES, FormPreset
 from app.funding.applications.domain.form import Content
-from app.funding.applications.domain.tailoring import FILES, FormPreset
+from app.funding.applications.domain.grant_changes import describe_applied_amount
 from app.funding.applications.models import Application, CompletionRequest, Opinion, Preparation
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.domain.checks import PARTIES_CODE
@@ -35,9 +35,9 @@ from app.funding.casework.routes.home import build_application_home
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.routes import own_opinion
-from app.funding.preparation.routes.reading import build_document, list_file_rows, map_backgrounds
-from app.funding.preparation.services import opinions
-from app.funding.preparation.services.passing_on import list_next_groups
+from app.funding.preparation.routes.application_page import build_document, list_file_rows, map_backgrounds
+from app.funding.preparation.services.opinions import member_opinions
+from app.funding.preparation.services.opinions.next_group import list_next_groups
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
 from app.funding.rulings.queries import agenda as placed_queries
@@ -197,9 +197,9 @@ def _list_shown_rounds(session: Session, access: Access, actor: Actor) -> list[_
         return []
     shown = []
     rounds = preparation_queries.list_rounds(session, access.application_id)
-    is_recused = opinions.is_recused_in_any(session, actor, rounds)
+    is_recused = member_opinions.is_recused_in_any(session, actor, rounds)
     for round_ in rounds:
-        is_visible = opinions.can_see_round_opinions(session, actor=actor, access=access, round_=round_)
+        is_visible = member_opinions.can_see_round_opinions(session, actor=actor, access=access, round_=round_)
         if is_recused and round_ is not rounds[0]:
             is_visible = False
         has_meeting = round_.meeting_id and actor.may(policies.READ_GROUPS, round_.body_id)
@@ -221,7 +221,7 @@ def render_board_panel(
     proposal = ruling_queries.find_proposal(session, application.id)
     in_effect, paragraph = ruling_queries.find_decision_with_paragraph(session, application.id) or (None, None)
     ruling = ruling_queries.read_ruling(proposal) if proposal else None
-    sees_proposal = opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
+    sees_proposal = member_opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
     sees_money = sees_proposal and actor.may(policies.SEE_MONEY)
     if ruling is None and sees_money:  # the frame is shown as if all were granted
         ruling = Ruling(
@@ -311,7 +311,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
         is_on_agenda
         and not can_handle
         and actor.may(policies.READ_PREPARATION, access)
-        and opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
+        and member_opinions.can_see_proposal(actor, access, ((row.round, row.is_visible) for row in rounds))
     )
     urls = {
         file: url_for("applications.file", application_id=application.id, file_id=file.id)

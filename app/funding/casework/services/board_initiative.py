@@ -11,23 +11,23 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.funding_cases import list_named_cases
-from app.decisions.matters.queries import shared
-from app.decisions.matters.services import stating
+from app.decisions.matters.queries import shared_paragraphs
+from app.decisions.matters.services import late_rulings
 from app.decisions.matters.services.matter import find_matter
 from app.funding.applications import queries, services
 from app.funding.applications.domain import ApplicationEvent, ApplicationState
-from app.funding.applications.domain.changes import Grant, compute_requested_grant
-from app.funding.applications.domain.tailoring import serialize_form
+from app.funding.applications.domain.call_form import serialize_form
+from app.funding.applications.domain.grant_changes import Grant, compute_requested_grant
 from app.funding.applications.models import Application
 from app.funding.applying.services import corrections, submissions
 from app.funding.casework.domain import board_initiative as rules
 from app.funding.casework.domain.registration import Destination, Registration, Routing, choose_topic
 from app.funding.casework.queries.registration import is_decision_locked
 from app.funding.casework.services import intake
+from app.funding.casework.services.next_step import send_on
 from app.funding.casework.services.registration import create_draft, save_answers
-from app.funding.casework.services.routing import send_on
-from app.funding.preparation.services import agenda
-from app.funding.preparation.services.refreshing import refreshing_agendas
+from app.funding.preparation.services.board import agenda
+from app.funding.preparation.services.board.proposal_updates import refreshing_agendas
 from app.funding.rulings.queries import list_applied_lines
 from app.funding.rulings.queries.cases import list_earlier_entries, list_funding_cases
 from app.kernel.core import clock
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 
 def propose(session: Session, *, actor: Actor, registration: Registration, routing: Routing) -> Application:
-    """Open the case with a proposal to adopt the terms, and put it where ``routing`` says."""
+    """Open the case with a proposal to adopt the terms, and put it where ``next_step`` says."""
     application = create_draft(session, actor, registration)
     application.is_board_initiated = True
     _save_terms(session, actor, application, registration)
@@ -89,7 +89,7 @@ def carry_out(
     """State that some att-satser of a signed § decide these terms. ``application_id`` corrects an unconfirmed case."""
     if not positions:
         raise DomainError("board_initiative.no_clause", field="clause_positions")
-    typed = shared.map_typed_clauses(paragraph, shared.list_corrections(session, paragraph.id))
+    typed = shared_paragraphs.map_typed_clauses(paragraph, shared_paragraphs.list_corrections(session, paragraph.id))
     clauses = [typed[position] for position in positions]
     rules.require_real_days(clauses)
     if application_id:
@@ -97,18 +97,22 @@ def carry_out(
     else:
         application = propose(session, actor=actor, registration=registration, routing=Routing(Destination.AGENDA))
     case_id = queries.get_case_id(application)
-    record_id = stating.share_paragraph(session, actor=actor, case_id=case_id, paragraph=paragraph, positions=positions)
-    matter, signed = stating.load_signed(session, case_id, record_id)
+    record_id = late_rulings.share_paragraph(
+        session, actor=actor, case_id=case_id, paragraph=paragraph, positions=positions
+    )
+    matter, signed = late_rulings.load_signed(session, case_id, record_id)
     before, after = _compute_terms(session, application)
     if earlier := list_earlier_entries(session, application):
         link, last = earlier[-1]  # a second entry may correct its day, but its money only after a rättelse
-        if not application.extends_id or (after.amounts != before.amounts and not shared.is_outdated(session, link)):
+        if not application.extends_id or (
+            after.amounts != before.amounts and not shared_paragraphs.is_outdated(session, link)
+        ):
             raise DomainError("board_initiative.carried_out", field="clause_positions", number=last.case_number)
         before, _ = _compute_terms(session, earlier[0][1])  # the words count from the grant as it was then
     _require_named_terms(session, application.name, clauses, (before, after), signed.meeting_on)
     matter.on_placed(actor, signed.meeting_on)
     ruling = matter.find_proposed_ruling()
-    stating.state_ruling(session, actor=actor, case_id=case_id, record_id=record_id, ruling=ruling)
+    late_rulings.state_ruling(session, actor=actor, case_id=case_id, record_id=record_id, ruling=ruling)
     return application
 
 
@@ -140,7 +144,7 @@ def remove(session: Session, *, actor: Actor, application_id: int) -> None:
     """Close a case that was opened by mistake or is no longer wanted, and take it off its agenda."""
     application = _lock_undecided(session, application_id)
     case_id = queries.get_case_id(application)
-    link = shared.find_shared(session, case_id)
+    link = shared_paragraphs.find_shared(session, case_id)
     if link and not link.applied_at:
         session.delete(link)
         db.require(find_matter(session, case_id)).on_left(actor)

@@ -4,7 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.decisions.matters.domain import Doubt
 from app.funding.applications import notifications, queries
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 
 
 def list_recipient_names(session: Session, case_id: int) -> list[str]:

@@ -13,14 +13,14 @@ from app.funding.applications.services import advance_application, record_audit,
 from app.funding.applying.queries import find_change_obstacle
 from app.funding.applying.services.completions import restore_last_submission
 from app.funding.preparation import queries as preparation_queries
-from app.funding.preparation.services.notices import release_group
-from app.funding.preparation.services.rounds import resume_preparation
+from app.funding.preparation.services.opinions.change_notices import release_group
+from app.funding.preparation.services.opinions.rounds import resume_preparation
 from app.funding.rulings.queries import find_decision_in_effect
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 from app.meetings.minutes.queries import list_open_treatments
-from app.meetings.minutes.services import leaving_out
+from app.meetings.minutes.services.paragraphs import omitted_items
 
 
 def register_application(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -108,7 +108,7 @@ def resume_application(session: Session, *, actor: Actor, application_id: int) -
     decision = find_decision_in_effect(session, application.id)
     is_referred_back = decision is not None and decision.kind is domain.DecisionKind.REFER_BACK
     resume_preparation(session, actor, application, is_referred_back=is_referred_back)
-    leaving_out.record_resumption(session, actor=actor, case_id=application.case.id)
+    omitted_items.record_resumption(session, actor=actor, case_id=application.case.id)
     _return_to_begun_meeting(session, actor, application, application.case.id)
     return application
 

@@ -16,14 +16,14 @@ from app.funding.agreements.queries.in_force import find_in_force
 from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import RECEIVED_TITLE, ApplicationEvent
 from app.funding.applications.domain.answers import list_personal_numbers
-from app.funding.applications.domain.refusals import AnswerError, AnswersRefused
+from app.funding.applications.domain.error_messages import AnswerError, AnswersRefused
 from app.funding.applications.models import Application
 from app.funding.applying.queries import list_applications_with
 from app.funding.applying.services import changes, drafts, submissions
 from app.funding.casework.domain.registration import Registration, Routing, choose_topic
 from app.funding.casework.services import intake
-from app.funding.casework.services.received import Received, register_received
-from app.funding.casework.services.routing import send_on
+from app.funding.casework.services.next_step import send_on
+from app.funding.casework.services.received_files import Received, register_received
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -16,9 +16,9 @@ from app.funding.applications.notifications import build_application_path, build
 from app.funding.applying.services.completions import build_email_content
 from app.funding.casework.queries import reminders
 from app.funding.preparation.queries.summonses import find_summons
-from app.funding.preparation.services import requests
+from app.funding.preparation.services.opinions import opinion_requests
 from app.kernel.core import clock
-from app.kernel.mail.templating import Email, render_email
+from app.kernel.mail.templates import Email, render_email
 from app.kernel.text.swedish import join_words
 
 if TYPE_CHECKING:
@@ -83,7 +83,7 @@ def _build_completion_reminder(session: Session, completion: CompletionRequest, 
 
 def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
     """Yield a meeting's rounds as one, when they have a deadline, missing opinions and no position (rule PREP)."""
-    for batch in requests.list_batches(session):
+    for batch in opinion_requests.list_batches(session):
         for due_on in sorted({round_.by_when for round_ in batch.rounds if round_.by_when}):
             due_rounds = [round_ for round_ in batch.rounds if round_.by_when == due_on]
             missing = [
@@ -110,7 +110,9 @@ def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
             )
 
 
-def _build_opinion_reminder(session: Session, batch: requests.Batch, due_on: date, today: date) -> ReminderEmail:
+def _build_opinion_reminder(
+    session: Session, batch: opinion_requests.Batch, due_on: date, today: date
+) -> ReminderEmail:
     """Build the reminder to members who have not answered, each with her own list and link."""
     email = render_email(
         "funding/casework/email/opinion_reminder.txt",
@@ -119,12 +121,12 @@ def _build_opinion_reminder(session: Session, batch: requests.Batch, due_on: dat
         due_on=due_on,
         is_late=today > due_on,
     )
-    addressees = requests.list_addressees(session, batch)
+    addressees = opinion_requests.list_addressees(session, batch)
     people = [(addressee.seat.name, addressee.seat.email) for addressee in addressees]
     return replace(
         _build_reminder(session, batch.first.application, email, recipients=people),
         issue_personal=lambda: {
-            a.seat.email.lower(): requests.build_personal_part(session, batch, a) for a in addressees
+            a.seat.email.lower(): opinion_requests.build_personal_part(session, batch, a) for a in addressees
         },
     )
 

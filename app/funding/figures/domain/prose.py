@@ -8,7 +8,7 @@ from itertools import pairwise
 from typing import Any
 
 from app.documents.word.prose import cell_text, parse_prose, parse_table, split_spans
-from app.kernel.text.rich_text import substitute
+from app.kernel.text.rich.rich_text import substitute
 from app.kernel.text.swedish import join_words
 
 _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")

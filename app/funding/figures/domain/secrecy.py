@@ -18,9 +18,9 @@ from app.funding.figures.domain.exhibits import (
     WholeDocument,
     iter_words,
 )
-from app.kernel.text.rich_text import substitute
-from app.kernel.text.sensitive import compile_names
-from app.kernel.text.stored_text import remove_links
+from app.kernel.text.rich.rich_text import substitute
+from app.kernel.text.rich.stored_text import remove_links
+from app.kernel.text.sensitive_content import compile_names
 
 UNNAMED = "Insats med sekretess"
 NAMED_IN_PROSE = "Texten nämner en insats med sekretess."

@@ -8,7 +8,7 @@ from datetime import date
 from typing import Any
 
 from app.funding.figures.domain import exhibits
-from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 
 
 def serialize_document(document: exhibits.WholeDocument) -> str:

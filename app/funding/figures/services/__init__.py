@@ -1,6 +1,6 @@
 """Save reported figures and their breakdowns (such as reasons for ending), and render reports as Word or Excel.
 
-A Word report's table of contents gets its page numbers from a trial rendering; see ``paging``.
+A Word report's table of contents gets its page numbers from a trial rendering; see ``contents_pages``.
 """
 
 from collections.abc import Iterable
@@ -19,7 +19,7 @@ from app.funding.figures.documents import Block, build_report_context, build_wor
 from app.funding.figures.domain.exhibits import Table, WholeDocument
 from app.funding.figures.domain.goals import JudgedGoal
 from app.funding.figures.models import Breakdown, Figure, FigureBatch, Goal
-from app.funding.figures.services import paging
+from app.funding.figures.services import contents_pages
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -101,7 +101,7 @@ def render_workbook(title: str, tables: Iterable[Table]) -> bytes:
 def render_word(session: Session, document: WholeDocument, mark: marks.Mark | None = None) -> bytes:
     """Render a document in the association's Word template, as a draft unless ``mark`` says otherwise.
 
-    Unless it is a draft, its contents get page numbers where ``paging`` can measure them.
+    Unless it is a draft, its contents get page numbers where ``contents_pages`` can measure them.
     """
     data = build_word_data(session, document)
     if mark and not mark.is_draft:
@@ -162,7 +162,7 @@ def _recall_final_pages(session: Session, frozen: FileVersion) -> list[str]:
 
 def _measure_pages(session: Session, data: Block) -> list[str]:
     """Return the page of each entry in the table of contents; none without a cover page or a way to measure."""
-    measure = paging.find_measure(session) if data["framsida"] else None
+    measure = contents_pages.find_measure(session) if data["framsida"] else None
     if measure is None:
         return []
     probe = with_entry_values(data, _IS_PROBE, [True] * len(list_contents(data)))

@@ -20,7 +20,7 @@ from app.association.register.models import Case
 from app.funding.applications import models
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import ApplicationState, WriterPart
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.queries import HAS_LEFT, TOPIC
 from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension
@@ -29,7 +29,7 @@ from app.kernel.core.actor import Actor, Permission
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, memo, secrecy
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import format_day
 
 projects_with_money: Hook[[Session, int], Sequence[int]] = Hook()

@@ -22,7 +22,7 @@ from app.funding.initiatives.queries import list_with_extensions, select_own_ids
 from app.funding.rulings.queries import open_data
 from app.kernel.core import clock
 from app.kernel.database import db, memo, secrecy
-from app.kernel.database.prepared import BoundStatement, Statement, prepared
+from app.kernel.database.prepared_statements import BoundStatement, Statement, prepared
 
 
 def map_public_initiatives(session: Session) -> dict[int, Initiative]:

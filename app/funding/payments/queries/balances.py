@@ -17,13 +17,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements.queries.carrying import list_carry_overs
+from app.funding.agreements.queries.carry_overs import list_carry_overs
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
-from app.funding.payments.domain.ending import compute_ceiling
+from app.funding.payments.domain.early_end import compute_ceiling
 from app.funding.payments.models import Payment, PaymentPart
 from app.funding.payments.queries import claimed_costs
 from app.funding.payments.queries.entries import list_line_changes, list_waivers

@@ -24,7 +24,7 @@ from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.funding.rulings.queries import IN_EFFECT
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 
 
 def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:

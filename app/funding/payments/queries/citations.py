@@ -20,7 +20,7 @@ from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.queries import list_budget_decisions
 from app.kernel.core import clock
 from app.kernel.database import memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 class Citation(NamedTuple):

@@ -14,7 +14,7 @@ from sqlalchemy import Select, case, exists, extract, func, select, union_all
 from sqlalchemy.orm import Session, aliased
 
 from app.funding.agreements.queries import list_changes_under_way
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.figures.domain import Measure
 from app.funding.figures.models import Figure
 from app.funding.initiatives import queries as initiatives
@@ -28,7 +28,7 @@ from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVer
 from app.funding.reports.queries import acceptance, get_schedule
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def list_open_claims(session: Session, initiative: Initiative) -> list[OpenClaim]:

@@ -13,12 +13,12 @@ from sqlalchemy.orm import Session, defaultload, joinedload, selectinload
 from app.funding.applications.models import Application
 from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import models
 from app.funding.payments.domain import PaymentKind
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.kernel.database import db, memo
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def list_with_missing_payments(session: Session) -> Sequence[Initiative]:

@@ -16,7 +16,7 @@ from app.association.organisation import queries as organisation
 from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments.domain import GIROS, RequestState
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.requests import list_requests

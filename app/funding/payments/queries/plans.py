@@ -12,7 +12,7 @@ from app.funding.agreements.domain import PlannedPayment
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments
 from app.funding.agreements.queries import map_imported_payments
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments.domain import account as rules
 from app.kernel.core import clock
 

@@ -29,7 +29,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import format_day
 
 

@@ -13,7 +13,7 @@ from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import models
 from app.funding.reports.models import ProgressReport, ReportVersion
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def is_settled_against(session: Session, version: ReportVersion) -> bool:

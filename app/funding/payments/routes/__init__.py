@@ -25,7 +25,7 @@ from app.funding.payments.queries import debts
 from app.funding.payments.queries.citations import Citation, map_citations
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.queries.payees import list_doubtful_accounts
-from app.funding.payments.services.reviewing import needs_reconfirmation
+from app.funding.payments.services.confirmations import needs_reconfirmation
 from app.funding.reports import queries as reports
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock

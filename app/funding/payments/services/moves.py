@@ -16,7 +16,7 @@ from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key
 from app.funding.payments.models import Payment
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -57,30 +57,35 @@ def _allocate(session: Session, payment: Payment, target: Initiative, amounts: M
         raise DomainError("payment.move_sum", amount=payment.amount_words)
     if target is payment.initiative and amounts == payment.amounts:
         raise DomainError("payment.unchanged")
-    adjusting.validate_payment_day(target, db.require(payment.paid_on))
+    adjustments.validate_payment_day(target, db.require(payment.paid_on))
     account = load_account_without(session, payment, target)
     services.raise_first(rules.check_within_grant(account, amounts))
     return rules.allocate_to_grants(account, amounts)
 
 
 def request_move(
-    session: Session, adjustment: adjusting.Adjustment, *, row: Payment, target: Initiative, amounts: Mapping[Key, int]
+    session: Session,
+    adjustment: adjustments.Adjustment,
+    *,
+    row: Payment,
+    target: Initiative,
+    amounts: Mapping[Key, int],
 ) -> None:
     """Ask a second person to confirm where a payment belongs. Nothing changes until then."""
     _allocate(session, row, target, amounts)
     check_typed_text(session, target, note=adjustment.note)
     row.proposed_move = {"initiative_id": target.id, "amounts": {key.field: ore for key, ore in amounts.items()}}
-    adjusting.request_voiding(session, adjustment, row=row)
+    adjustments.request_voiding(session, adjustment, row=row)
 
 
-def confirm_move(session: Session, adjustment: adjusting.Adjustment, *, row: Payment) -> None:
+def confirm_move(session: Session, adjustment: adjustments.Adjustment, *, row: Payment) -> None:
     """Move a payment as another person has asked, if it still fits and no repayment or claim rests on it."""
     actor, source = adjustment.actor, adjustment.initiative
     target, amounts = read_proposal(session, row)
     for initiative in sorted({source, target}, key=lambda each: each.id):  # one order, so no deadlock
         queries.lock_initiative(session, initiative)
-    adjusting.lock_and_load_account(session, adjustment)
-    adjusting.require_second_person(session, actor, row)
+    adjustments.lock_and_load_account(session, adjustment)
+    adjustments.require_second_person(session, actor, row)
     parts = _allocate(session, row, target, amounts)
     columns = {"paid_on": row.paid_on, "entered_vat_ore": row.vat_ore or None, "note": row.doubt, "replaces": row}
     with services.keeping_returns_backed(session, source):

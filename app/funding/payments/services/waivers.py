@@ -19,7 +19,7 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative

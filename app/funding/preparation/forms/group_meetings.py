@@ -13,14 +13,14 @@ from wtforms.validators import InputRequired, Optional
 
 from app.association.organisation.domain import MEETS
 from app.funding.applications.domain import STANCE_WORDS, Stance
-from app.funding.applications.domain.shares import Share, get_year_field_name
+from app.funding.applications.domain.group_amounts import Share, get_year_field_name
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.notifications import get_screening_place
 from app.funding.preparation.domain import MEMBERS_OPINION_LIMIT
 from app.funding.preparation.forms import STANCE_BY_WORD
-from app.funding.preparation.forms.summoning import OccasionFields
+from app.funding.preparation.forms.summons import OccasionFields
 from app.funding.preparation.models import GroupPoint
-from app.funding.preparation.services import attendance, meetings, positions
+from app.funding.preparation.services.group_meeting import attendance, meetings, positions
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from app.association.organisation.models import Body
     from app.association.organisation.queries.seats import SeatRow
     from app.funding.applications.models import Application, GroupMeeting, Preparation
-    from app.funding.preparation.services.sheet import Column
+    from app.funding.preparation.services.group_meeting.meeting_page import Column
     from app.kernel.database.wordings import EarlierWording
 
 

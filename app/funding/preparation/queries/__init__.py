@@ -29,7 +29,7 @@ from app.funding.applications.queries import ADMITS_GROUP
 from app.funding.preparation.models import OpinionLink
 from app.kernel.core import clock
 from app.kernel.database import db, memo, secrecy
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 
 def find_latest_round(session: Session, application_id: int) -> Preparation | None:

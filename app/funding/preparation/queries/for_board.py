@@ -13,12 +13,12 @@ from app.association.register.domain import AgendaMatter
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationState, changes
+from app.funding.applications.domain import ApplicationState, grant_changes
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.queries import TOPIC
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 
 BRIEF = "beredningsunderlag"
 
@@ -104,7 +104,7 @@ def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     return tuple(
         AgendaMatter(
             case_id=row.case_id,
-            heading=f"{changes.format_subject(row.topic, is_board_initiated=row.is_board_initiated)}, {row.name}",
+            heading=f"{grant_changes.format_subject(row.topic, is_board_initiated=row.is_board_initiated)}, {row.name}",
             lacks="" if row.proposed else "Förslag saknas",
         )
         for row in execute(session, _select_ready_for_board())

@@ -13,7 +13,7 @@ from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupSending, ReportMatter
 from app.funding.preparation.queries import list_groups
 from app.kernel.database import db, secrecy
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 
 HAS_NOTES = exists().where(GroupSending.meeting_id == GroupMeeting.id, GroupSending.kind == SendingKind.NOTES)

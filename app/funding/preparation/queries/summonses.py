@@ -15,7 +15,7 @@ from app.funding.preparation.domain import SendingKind
 from app.funding.preparation.models import GroupGuest, GroupPoint, GroupRecipient, GroupSending, PointFile
 from app.funding.preparation.queries import is_confidential
 from app.funding.preparation.queries.group_meetings import HAS_NOTES, select_meetings
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 
 NOTES_TASK_TERM = timedelta(days=30)  # for this long after a meeting, the office is reminded to send the notes

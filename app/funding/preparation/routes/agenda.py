@@ -11,7 +11,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page, render_and_download
 from app.funding.preparation import documents, queries
 from app.funding.preparation.forms import AgendaForm
-from app.funding.preparation.services import agenda
+from app.funding.preparation.services.board import agenda
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.agenda import find_difference, find_placement

@@ -19,9 +19,9 @@ from app.funding.casework.routes.workspace import render_reviewers_page
 from app.funding.preparation import queries
 from app.funding.preparation.domain import validate_stance
 from app.funding.preparation.forms import OpinionForm, SendOpinionForm
+from app.funding.preparation.routes.application_page import find_next_stop
 from app.funding.preparation.routes.own_opinion import choose_opinion, list_stops
-from app.funding.preparation.routes.reading import find_next_stop
-from app.funding.preparation.services.opinions import save_opinion, send_opinion
+from app.funding.preparation.services.opinions.member_opinions import save_opinion, send_opinion
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db

@@ -7,7 +7,7 @@ from app.funding.applications.domain import Access, OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.forms import OpinionForm, SendOpinionForm, StanceForm
-from app.funding.preparation.routes.reading import OpinionTask, Stop
+from app.funding.preparation.routes.application_page import OpinionTask, Stop
 from app.kernel.core import clock
 from app.kernel.http.authz import require_actor
 

@@ -10,10 +10,10 @@ from app.funding.preparation import queries
 from app.funding.preparation.forms import ReasonForm
 from app.funding.preparation.forms.group_meetings import PositionForm
 from app.funding.preparation.queries import for_board as board_queries
-from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.briefs import build_brief, find_sent_brief, make_brief
-from app.funding.preparation.services.opinions import can_see_round_opinions, is_recused_in_any
-from app.funding.preparation.services.sheet import load_sheet
+from app.funding.preparation.services.board.briefs import build_brief, find_sent_brief, make_brief
+from app.funding.preparation.services.group_meeting.meeting_page import load_sheet
+from app.funding.preparation.services.opinions import rounds as services
+from app.funding.preparation.services.opinions.member_opinions import can_see_round_opinions, is_recused_in_any
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires

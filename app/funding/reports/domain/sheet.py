@@ -16,12 +16,12 @@ from app.funding.figures.domain import goals as goal_rules
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.funding.payments.domain.account import Key
-from app.funding.payments.domain.carrying import share_unused
+from app.funding.payments.domain.carry_over import share_unused
 from app.funding.reports.domain import Period
 from app.funding.reports.domain.acceptance import ReportedCosts
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
-from app.kernel.text.stored_text import read_value
+from app.kernel.text.rich.stored_text import read_value
 
 
 class AnswerType(Enum):

@@ -23,7 +23,7 @@ from app.funding.figures.domain.goals import JudgedGoal, describe_counted_time, 
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeAccess, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.initiatives.queries.granted import list_report_days
+from app.funding.initiatives.queries.grants import list_report_days
 from app.funding.reports import domain
 from app.funding.reports.domain import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
@@ -33,7 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db, memo, secrecy
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import format_day, join_words, pluralize
 
 

@@ -9,12 +9,12 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.funding.agreements.domain import GrantedLine
-from app.funding.agreements.queries.carrying import map_carrying_years, sum_carried_by_line
+from app.funding.agreements.queries.carry_overs import map_carrying_years, sum_carried_by_line
 from app.funding.figures import queries as figures
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payments
-from app.funding.payments.domain.carrying import compute_claimed_unused
+from app.funding.payments.domain.carry_over import compute_claimed_unused
 from app.funding.payments.domain.claim_years import sum_claimed_by_year
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.reports.domain import ReportState

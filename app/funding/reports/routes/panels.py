@@ -18,7 +18,7 @@ from app.funding.reports.queries import InitiativeResults, Schedule, compute_ini
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -106,7 +106,7 @@ def _build_panel(totals: InitiativeResults | None) -> dict[str, Any] | None:
     # An owner's text about a goal can identify a few people, which no program can detect.
     visible_columns = {"mal", "varde", "bedomning"} | (set() if totals.results.least else {"resultat", "kommentar"})
     goals = [
-        {name: sensitive.mask_personal_numbers(row[name]) for name in visible_columns}
+        {name: sensitive_content.mask_personal_numbers(row[name]) for name in visible_columns}
         for row in map(documents.build_goal_row, totals.goals)
     ]
     if totals.results.least:

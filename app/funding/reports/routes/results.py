@@ -23,8 +23,8 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, flash_and_redirect, redirect_to, year_tabs
+from app.kernel.text.spreadsheets.table_writer import XLSX_MIMETYPE, Row, to_xlsx
 from app.kernel.text.swedish import pluralize
-from app.kernel.text.table_writer import XLSX_MIMETYPE, Row, to_xlsx
 
 pages = Blueprint("results", __name__, url_prefix="/rapporter")
 

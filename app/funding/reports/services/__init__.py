@@ -20,7 +20,7 @@ from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.payments.queries import debts
 from app.funding.payments.services import waivers
-from app.funding.payments.services.carrying import carry_unused_money
+from app.funding.payments.services.carry_over import carry_unused_money
 from app.funding.reports import documents, domain, notifications, queries
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
 from app.funding.reports.domain.acceptance import Line, Refusal
@@ -32,11 +32,11 @@ from app.funding.reports.services import corrections, statements
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log, db, editing
-from app.kernel.mail.templating import render_email
-from app.kernel.text.sensitive import truncated_personal_numbers
-from app.kernel.text.stored_text import pack_texts, spell_out_links
-from app.meetings.agenda.services.reporting import replace_unsent_report
+from app.kernel.database import audit_log, db, edit_conflicts
+from app.kernel.mail.templates import render_email
+from app.kernel.text.rich.stored_text import pack_texts, spell_out_links
+from app.kernel.text.sensitive_content import truncated_personal_numbers
+from app.meetings.agenda.services.items.reported_records import replace_unsent_report
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -93,7 +93,7 @@ def save_report(
         EditConflict: when somebody else saved first.
     """
     schedule, sheet = _load_editable_report(session, initiative, number)
-    filled_answers = {name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))}
+    filled_answers = {name: answers[name] for name in sheet.questions if edit_conflicts.format_value(answers.get(name))}
     for name, value in filled_answers.items():
         if isinstance(value, str):
             _require_no_personal_numbers(spell_out_links(value), name)
@@ -108,7 +108,7 @@ def save_report(
         if not question.choices
     ]
     row = _get_or_create_row(session, schedule, number)
-    editing.save(session, row, {"answers": pack_texts(filled_answers)}, version=version, texts=texts)
+    edit_conflicts.save(session, row, {"answers": pack_texts(filled_answers)}, version=version, texts=texts)
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
     latest = [(entry.action, entry.user_id) for entry in audit_log.list_entries(session, row, limit=1)]

@@ -16,7 +16,7 @@ from app.funding.reports import documents, queries
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
-from app.meetings.agenda.domain.offers import DocumentData, ReportOffer, list_report_offers
+from app.meetings.agenda.domain.annexes.annex_offers import DocumentData, ReportOffer, list_report_offers
 from app.meetings.agenda.queries import ItemRow
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
-from app.funding.payments.services import accepting
+from app.funding.payments.services import disallowed_costs
 from app.funding.reports.domain import acceptance
 from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.models import DisallowedCost, ReportVersion
@@ -52,7 +52,7 @@ def save_statement(
         _, year = question.line
         changed_years.add(year)
     if changed_years:
-        accepting.take_over_claimed_costs(session, actor, schedule.initiative, changed_years)
+        disallowed_costs.take_over_claimed_costs(session, actor, schedule.initiative, changed_years)
     return bool(changed_years)
 
 

@@ -22,9 +22,9 @@ from app.association.register.domain.wording import (
     format_reasons_paragraph,
 )
 from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, DecisionKind, changes
+from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, DecisionKind, grant_changes
 from app.funding.applications.domain.budget import ASSOCIATION, TOGETHER, ApplicationBudget
-from app.funding.applications.domain.changes import Change, Grant, Line, Topic
+from app.funding.applications.domain.grant_changes import Change, Grant, Line, Topic
 from app.kernel.core import money
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
@@ -458,7 +458,7 @@ def _build_att_clauses(ruling: Ruling, subject: Subject, lines: Sequence[Applied
     if ruling.kind is DecisionKind.REFER_BACK:
         return (f"återremittera ärendet {format_referral_purpose(ruling.refer_to)}",)
     if ruling.kind is DecisionKind.REJECT:
-        subject_word = changes.get_subject_word(subject.change.topic if subject.change else None)
+        subject_word = grant_changes.get_subject_word(subject.change.topic if subject.change else None)
         lead = "avslå förslaget" if subject.is_board_initiated else f"{REJECTION_LEAD} från {subject.applicant}"
         return (f"{lead} om {subject_word} av insatsen {subject.name}",)
     if subject.change:
@@ -482,7 +482,7 @@ def iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str
     increase = after.total - before.total
     if increase > 0:
         yield f"bevilja {after.owner} ytterligare högst {format_kronor(increase)} för {subject}"
-    if (moved := changes.compute_difference(before, after)) and after.lines:
+    if (moved := grant_changes.compute_difference(before, after)) and after.lines:
         yield f"ändra beloppen för {subject}: " + join_words(
             f"{text} {year} från {format_kronor(before.amounts.get((text, year), 0))} till "
             f"{format_kronor(after.amounts.get((text, year), 0))}"
@@ -501,10 +501,10 @@ def iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str
 def _iter_unspent_money_clauses(change: Change, after: Grant) -> Iterable[str]:
     if change.carries_from is None:  # an older change keeps the wording that it was decided with
         return
-    by_year = changes.sum_by_year(changes.compute_difference(change.before, after)).values()
+    by_year = grant_changes.sum_by_year(grant_changes.compute_difference(change.before, after)).values()
     if by_year and min(by_year) < 0 < max(by_year) and after.starts_on == change.before.starts_on:
         yield "utbetalda men oförbrukade medel som flyttas till ett annat år räknas som förskott för det året"
-    for year in changes.list_carrying_years(change, after):
+    for year in grant_changes.list_carrying_years(change, after):
         yield f"medel som är oförbrukade den 31 december {year} förs över till {year + 1}, även om de är utbetalda"
 
 
@@ -570,7 +570,7 @@ def describe_application(subject: Subject, applied_ore: int) -> str:
     """Describe in one Swedish sentence who applies for what."""
     if subject.change:
         adds_time = bool(subject.ends_on and subject.ends_on > subject.change.before.ends_on)
-        topic_text = changes.get_topic_words(subject.change.topic, adds_time=adds_time).lower()
+        topic_text = grant_changes.get_topic_words(subject.change.topic, adds_time=adds_time).lower()
         if subject.is_board_initiated:
             return f"Ärendet gäller {topic_text} för insatsen {subject.name}, som {subject.applicant} är huvudman för."
         return f"{subject.applicant}, huvudman för insatsen {subject.name}, ansöker om {topic_text}."

@@ -7,9 +7,9 @@ from datetime import date
 from typing import Any
 
 from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationKind, InitiativeDirection, changes, form
+from app.funding.applications.domain import ApplicationKind, InitiativeDirection, form, grant_changes
 from app.kernel.core.money import format_kronor, to_kronor
-from app.kernel.text.table_writer import Cell, Ore
+from app.kernel.text.spreadsheets.table_writer import Cell, Ore
 
 CURRENCY = "SEK"
 
@@ -46,7 +46,7 @@ class PublicGrant:
     open: bool = True
     record_id: int = 0  # of the decision
     application_id: int = 0
-    topic: changes.Topic | None = None
+    topic: grant_changes.Topic | None = None
     adds_time: bool = False
     applicant: str = ""  # another than ``organisation`` when that one takes over
     declined_on: date | None = None
@@ -65,7 +65,7 @@ class PublicGrant:
     def kind_word(self) -> str:
         """Return what was applied for in words."""
         if self.topic:
-            return changes.get_topic_words(self.topic, adds_time=self.adds_time)
+            return grant_changes.get_topic_words(self.topic, adds_time=self.adds_time)
         return domain.KIND_WORDS[self.kind]
 
     @property

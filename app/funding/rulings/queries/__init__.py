@@ -14,10 +14,10 @@ from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.queries import is_by_delegate, is_ruled
 from app.decisions.matters.queries.recusals import Recusal, list_recusals
-from app.funding.applications.domain import DecisionKind, changes, form
+from app.funding.applications.domain import DecisionKind, form, grant_changes
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.changes import Change, Grant
 from app.funding.applications.domain.form import Content, DisplayTable
+from app.funding.applications.domain.grant_changes import Change, Grant
 from app.funding.applications.models import Application
 from app.funding.applications.queries import get_answers, get_effective_answers
 from app.funding.rulings import domain, models
@@ -27,10 +27,10 @@ from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.queries.writing import find_adjournment_of
+from app.meetings.minutes.queries.draft_rows import find_adjournment_of
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
 _STATED_WITHOUT_GROUND = "angav vad styrelsen beslutade"
@@ -265,8 +265,8 @@ def list_applied_lines(session: Session, application_id: int) -> tuple[domain.Ap
 
 def _load_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     if change := session.get_one(Application, application_id).form.change:
-        after = changes.compute_requested_grant(change, get_effective_answers(session, application_id))
-        return domain.build_change_lines(changes.compute_difference(change.before, after))
+        after = grant_changes.compute_requested_grant(change, get_effective_answers(session, application_id))
+        return domain.build_change_lines(grant_changes.compute_difference(change.before, after))
     budget = read_budget(get_answers(session, application_id).get(form.BUDGET))
     lines = domain.build_applied_lines(budget)
     if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(session, application_id):
@@ -387,8 +387,8 @@ def build_comparison(
         lines = list_applied_lines(session, application.id)
         after = compute_grant_after(change, build_subject(application), ruling, lines)
     else:
-        after = changes.compute_requested_grant(change, content or get_effective_answers(session, application.id))
-    return changes.build_comparison_table(change, after)
+        after = grant_changes.compute_requested_grant(change, content or get_effective_answers(session, application.id))
+    return grant_changes.build_comparison_table(change, after)
 
 
 def list_application_recusals(session: Session, application: Application) -> list[Recusal]:

@@ -17,7 +17,7 @@ from app.funding.rulings import queries
 from app.funding.rulings.domain import GRANTING, Amounts, Cell, Ruling, Stage, get_full_amounts, terms
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.kernel.database import memo
-from app.kernel.database.prepared import BoundStatement, Statement, execute, prepared
+from app.kernel.database.prepared_statements import BoundStatement, Statement, execute, prepared
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 

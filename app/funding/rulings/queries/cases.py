@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain.funding_cases import FundingCase, list_mentioned_cases, omit_own_grant
 from app.association.register.models import Case
 from app.decisions.matters.models import SignedRuling
-from app.decisions.matters.queries import list_applied, shared
+from app.decisions.matters.queries import list_applied, shared_paragraphs
 from app.decisions.matters.queries.recusals import map_related_cases
 from app.funding.applications.domain import GRANTED, UNDECIDED, ApplicationOutcome
 from app.funding.applications.models import Application
@@ -69,10 +69,10 @@ def list_own_clauses(session: Session, decision: ApplicationDecision, paragraph:
 
 def list_earlier_entries(session: Session, application: Application) -> list[tuple[SignedRuling, Application]]:
     """List the other cases that carry out one of this case's att-satser on the same grant, which has the same name."""
-    own = shared.find_shared(session, application.case_id or 0)
+    own = shared_paragraphs.find_shared(session, application.case_id or 0)
     if own is None:
         return []
-    links = shared.list_shared(session, SignedRuling.paragraph_id == own.paragraph_id)
+    links = shared_paragraphs.list_shared(session, SignedRuling.paragraph_id == own.paragraph_id)
     entries = [(link, db.require(find_application_for_case(session, link.case_id))) for link in links]
     return [
         (link, other)

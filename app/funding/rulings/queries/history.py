@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Record
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.changes import describe_applied_amount
+from app.funding.applications.domain.grant_changes import describe_applied_amount
 from app.funding.applications.domain.opinions import describe_past_position
 from app.funding.applications.models import Application, CompletionRequest, Preparation
 from app.funding.rulings.domain import format_referral_purpose

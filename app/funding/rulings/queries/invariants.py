@@ -7,9 +7,9 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.queries.carrying import sum_carried_by_line
+from app.funding.agreements.queries.carry_overs import sum_carried_by_line
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.changes import sum_by_year
+from app.funding.applications.domain.grant_changes import sum_by_year
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives.models import Initiative

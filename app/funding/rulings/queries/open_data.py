@@ -18,7 +18,7 @@ from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.rulings.domain.open_data import PublicGrant, is_amount_in_text
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db, memo, secrecy
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
 
@@ -169,12 +169,14 @@ def _build_public_grant(
     applied_ore = _get_publishable_amount(application.applied_ore, application, masked_texts)
     return PublicGrant(
         number=number,
-        name=sensitive.mask_personal_numbers(application.name) if is_open else UNNAMED,
-        organisation=sensitive.mask_personal_numbers(application.organisation) if is_open else "",
+        name=sensitive_content.mask_personal_numbers(application.name) if is_open else UNNAMED,
+        organisation=sensitive_content.mask_personal_numbers(application.organisation) if is_open else "",
         organisation_number=application.organisation_number if is_open else "",
         kind=application.kind,
         direction=application.direction,
-        summary=sensitive.mask_personal_numbers(summary) if _is_publishable(summary, application, masked_texts) else "",
+        summary=sensitive_content.mask_personal_numbers(summary)
+        if _is_publishable(summary, application, masked_texts)
+        else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(initiative.get("municipalities") or ()),
         applied_ore=None if application.is_board_initiated else applied_ore,
@@ -187,7 +189,7 @@ def _build_public_grant(
         court_sentence=in_court.public_sentence if in_court else "",
         topic=application.topic,
         adds_time=application.adds_time,
-        applicant=sensitive.mask_personal_numbers(application.applicant) if is_open else "",
+        applicant=sensitive_content.mask_personal_numbers(application.applicant) if is_open else "",
         decided_on=day,
         paragraph_label=application.paragraph_label,
         starts_on=application.starts_on,

@@ -12,7 +12,7 @@ from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page
 from app.funding.rulings import queries
 from app.funding.rulings.queries.agenda import Placement, list_placements
-from app.funding.rulings.services import following, proposals
+from app.funding.rulings.services import agenda_updates, proposals
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
 from app.kernel.database import db
@@ -21,7 +21,7 @@ from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.agenda.domain import NOT_OVER, Panel, PanelLack
-from app.meetings.agenda.queries.agenda import has_item_with_ruling
+from app.meetings.agenda.queries.items.agenda import has_item_with_ruling
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -67,7 +67,7 @@ def list_tasks(session: Session) -> list[Task]:
 def proposal_to_agenda(application: Application, _: Access) -> ViewResponse:
     """Put the changed proposal in the place of the one that was sent."""
     message = "Dagordningen har det nya förslaget. Skicka en reviderad kallelse, så får de kallade läsa det."
-    return _settle(application, following.update_item, message)
+    return _settle(application, agenda_updates.update_item, message)
 
 
 @application_view(f"{ONE}/forslag/aterga", HANDLE_APPLICATION, POST)

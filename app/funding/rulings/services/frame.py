@@ -7,7 +7,7 @@ from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core import money
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 
 _record_audit = audit_log.Recorder("frame")
 
@@ -52,7 +52,7 @@ def write_frame(
         session.add(frame := FundFrame(year=year))
     before = frame.ore
     texts = [("ore", "Ram", money.format_kronor(ore), money.format_kronor(before or 0))]
-    if editing.save(session, frame, {"ore": ore, "source": source}, version=version, texts=texts):
+    if edit_conflicts.save(session, frame, {"ore": ore, "source": source}, version=version, texts=texts):
         log_text = f"satte ramen för {year} till {money.format_kronor(ore)}"
         _record_audit(session, actor, frame, "set", log_text, before=before, source=source)
     return frame

@@ -24,7 +24,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 from app.kernel.text.swedish import pluralize
 
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}

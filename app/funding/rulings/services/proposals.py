@@ -14,11 +14,11 @@ from app.funding.rulings import domain, queries
 from app.funding.rulings.domain import Ruling, Stage
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.funding.rulings.queries.agenda import find_placement, read_placed_ruling
-from app.funding.rulings.services import following
+from app.funding.rulings.services import agenda_updates
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 from app.kernel.text.clauses import format_clause
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
@@ -46,7 +46,7 @@ def save_proposal(
     former = queries.read_ruling(former_row) if former_row else None
     proposal = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
     application.has_unchecked_proposal = False
-    following.follow_proposal(session, actor, application, ruling, former)
+    agenda_updates.follow_proposal(session, actor, application, ruling, former)
     clause_texts = list(compose_clauses(session, application, ruling))
     record_audit(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=clause_texts)
     return proposal
@@ -129,7 +129,7 @@ def write_ruling(
             for compared_ruling in (ruling, stored)
         )
         fields = [("", "Förslag eller beslut", mine, theirs)]
-        editing.ensure_current(session, row, version=version, fields=fields)
+        edit_conflicts.ensure_current(session, row, version=version, fields=fields)
         flag_modified(row, "kind")  # a new version also when only the amounts differ
     row.kind, row.reasons = ruling.kind, ruling.reasons
     row.conditions = "\n".join(ruling.conditions)

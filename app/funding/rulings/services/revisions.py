@@ -16,17 +16,17 @@ from app.funding.agreements.exchange import merge_answers
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as application_services
-from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, changes
-from app.funding.applications.domain.changes import Line
+from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, grant_changes
+from app.funding.applications.domain.grant_changes import Line
 from app.funding.applications.models import Application
 from app.funding.applying.services.corrections import correct_applied_amounts, following_names
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payment_queries
 from app.funding.payments.domain import WITH_ASSOCIATION, RequestState
 from app.funding.payments.queries import debts
-from app.funding.payments.services import revising as payment_revising
+from app.funding.payments.services import revisions
 from app.funding.payments.services.waivers import lower_groundless_waivers
 from app.funding.reports.queries import has_begun_reporting
 from app.funding.rulings import queries
@@ -135,12 +135,12 @@ def revise_decision(
     if initiative and signed_agreement:
         cuts = _get_agreed_amounts(session, application)
         cuts.subtract(_get_amounts(decision))
-        payment_revising.cut_agreement(session, actor, initiative, signed_agreement, +cuts)
+        revisions.cut_agreement(session, actor, initiative, signed_agreement, +cuts)
         initiative_services.apply_revised_decision(session, actor, initiative, cause)
         if previous.kind not in GRANTING and ruling.kind in GRANTING and application.extends_id is None:
             initiative_services.resume_after_revocation(session, actor, initiative)
     if initiative and account_before:
-        payment_revising.adjust_money_after_revision(session, actor, initiative, before=account_before, cause=cause)
+        revisions.adjust_money_after_revision(session, actor, initiative, before=account_before, cause=cause)
     session.flush()
     return decision
 
@@ -292,7 +292,7 @@ def _check_change_is_current(session: Session, application: Application) -> None
     if change and current:
         before = change.before.plus(current.moved_since(change))
         same_terms = replace(before, lines=()) == replace(current.grant, lines=())
-        if not same_terms or changes.compute_difference(before, current.grant):
+        if not same_terms or grant_changes.compute_difference(before, current.grant):
             raise DomainError("revision.changed_since")
 
 
@@ -389,7 +389,7 @@ def _restore_applied_end(session: Session, application: Application, *, is_grant
         application.ends_on = queries.find_applied_end(application)
     elif not is_granted:
         answers = application_queries.get_effective_answers(session, application.id)
-        application.ends_on = changes.compute_requested_grant(change, answers).ends_on
+        application.ends_on = grant_changes.compute_requested_grant(change, answers).ends_on
 
 
 def _update_next_round(session: Session, decision: ApplicationDecision) -> None:

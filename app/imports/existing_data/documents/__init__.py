@@ -4,9 +4,9 @@ from app.documents.files.domain import MAX_UPLOAD_SIZE, clean_filename, get_exte
 from app.imports.existing_data.documents import plain, word
 from app.imports.existing_data.domain.source import Source, SourceFormat, sanitize_text
 from app.kernel.core.errors import DomainError
-from app.kernel.text import table_reader
 from app.kernel.text.office_archive import LimitError, open_archive
-from app.kernel.text.workbook_reader import WORKBOOK_PART
+from app.kernel.text.spreadsheets import table_reader
+from app.kernel.text.spreadsheets.workbook_reader import WORKBOOK_PART
 
 PASTED = "Inklistrad text"
 

@@ -11,7 +11,7 @@ import pypdfium2
 import pypdfium2.raw as pdfium
 
 from app.documents.pdf.characters import PageCharacters, get_origin, read_page
-from app.documents.pdf.covered import HYPHENS
+from app.documents.pdf.hidden_words import HYPHENS
 from app.documents.pdf.page_images import open_pdf
 from app.imports.existing_data.documents import pdf_tables
 from app.imports.existing_data.documents.pdf_lines import Glyph, Glyphs, build_paragraphs, group_into_lines

@@ -4,7 +4,8 @@ import re
 import zipfile
 
 from app.imports.existing_data.domain import source
-from app.kernel.text import charsets, emails, table_reader, workbook_reader
+from app.kernel.text import charsets, emails
+from app.kernel.text.spreadsheets import table_reader, workbook_reader
 
 _MIME_HEADER_PATTERN = re.compile(rb"(?im)^MIME-Version: ")
 

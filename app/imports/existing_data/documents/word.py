@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from app.imports.existing_data.domain import source
-from app.kernel.text import word_reader
+from app.kernel.text.word import word_reader
 
 
 def read_word_file(name: str, archive: zipfile.ZipFile) -> source.Source | None:

@@ -11,7 +11,7 @@ from app.imports.existing_data.domain.rows import Context
 from app.imports.existing_data.domain.source import comparison_key
 from app.kernel.core.actor import Role
 from app.kernel.text.cleaning import fold_for_search
-from app.kernel.text.sensitive import MASKED
+from app.kernel.text.sensitive_content import MASKED
 
 
 class MentionKind(StrEnum):

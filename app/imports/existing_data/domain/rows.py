@@ -10,7 +10,7 @@ from typing import Any
 from app.imports.existing_data.domain.origins import Origins
 from app.imports.existing_data.domain.source import comparison_key
 from app.kernel.core import money
-from app.kernel.text import parsing, sensitive
+from app.kernel.text import parsing, sensitive_content
 from app.kernel.text.cleaning import clean_line, clean_text
 
 
@@ -215,7 +215,7 @@ def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
         if row_field.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
-            text = sensitive.mask_personal_numbers(text)
+            text = sensitive_content.mask_personal_numbers(text)
         values[row_field.name] = _EMPTY.get(row_field.type)
         try:
             if text:
@@ -238,9 +238,9 @@ def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
 
 def _mask_text(text: str, telephones: Sequence[str]) -> str:
     """Mask each personnummer in a text, except the given telephone numbers."""
-    for start, end in reversed(sensitive.personal_number_spans(text)):
+    for start, end in reversed(sensitive_content.personal_number_spans(text)):
         if text[start:end] not in telephones:
-            text = f"{text[:start]}{sensitive.MASKED}{text[end:]}"
+            text = f"{text[:start]}{sensitive_content.MASKED}{text[end:]}"
     return text
 
 
@@ -250,4 +250,4 @@ def _mask_nested(data: Any) -> Any:
         return {name: _mask_nested(value) for name, value in data.items()}
     if isinstance(data, list | tuple):
         return [_mask_nested(value) for value in data]
-    return sensitive.mask_personal_numbers(data) if isinstance(data, str) else data
+    return sensitive_content.mask_personal_numbers(data) if isinstance(data, str) else data

@@ -7,8 +7,8 @@ from datetime import date, datetime, time
 from enum import StrEnum
 
 from app.kernel.text.cleaning import clean_text, fold_for_search
-from app.kernel.text.sensitive import MASKED, personal_number_spans
-from app.kernel.text.unread import quote_all
+from app.kernel.text.sensitive_content import MASKED, personal_number_spans
+from app.kernel.text.skipped_content import quote_all
 
 Stored = str | int | float | bool | date | datetime | time | None
 SECRECY = re.compile(

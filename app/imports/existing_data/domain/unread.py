@@ -24,7 +24,7 @@ from app.imports.existing_data.domain.source import (
 )
 from app.kernel.core.money import format_kronor
 from app.kernel.text.cleaning import clean_line, fold_for_search
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 
 _MAX_TITLES = 4  # lines before the first that is read
 _MAX_TITLE_LENGTH = 120

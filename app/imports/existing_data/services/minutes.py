@@ -11,7 +11,7 @@ from app.imports.existing_data.services.kind import CreatedIds, Kind, SaveContex
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import counters
-from app.meetings.agenda.services.agenda import syncing_previous_minutes
+from app.meetings.agenda.services.items.agenda import syncing_previous_minutes
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes import services as legacy_services
 from app.meetings.minutes import queries as minutes_queries

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services import PersonFacts, matching
+from app.association.accounts.services import PersonFacts, person_lookup
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.queries import seats as seat_queries
@@ -34,9 +34,9 @@ def _resolve_body_name(session: Session, row: ImportRow) -> str | None:
     return mentions.resolve_body_name(row["body"] or default, existing)
 
 
-def _match_person(session: Session, row: ImportRow) -> matching.Match:
+def _match_person(session: Session, row: ImportRow) -> person_lookup.Match:
     facts = _build_person_facts(row)
-    return matching.match_person(accounts.list_people(session), facts.name, facts.email, row["same_as"])
+    return person_lookup.match_person(accounts.list_people(session), facts.name, facts.email, row["same_as"])
 
 
 def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
@@ -64,13 +64,13 @@ def _build_namesake_question(saving: SaveContext, row: ImportRow) -> Question | 
         return None
     is_answered = match.is_settled or _describe_duplicate(saving, row)
     fault = "" if is_answered else format_error(match.to_error())
-    return Question(matching.FIELD, match.choices, fault)
+    return Question(person_lookup.FIELD, match.choices, fault)
 
 
 def _save_person_and_seat(saving: SaveContext, row: ImportRow) -> None:
     """Find or create the person and add any seat, creating its body and member too."""
     session, actor = saving.session, saving.actor
-    person_id = matching.find_or_create_person(
+    person_id = person_lookup.find_or_create_person(
         session, actor=actor, facts=_build_person_facts(row), answer=row["same_as"]
     )
     if not row["role"]:

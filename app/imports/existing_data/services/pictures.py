@@ -1,7 +1,7 @@
 """Pictures of a draft's minutes, to compare with what was read from them."""
 
 from app.documents.pdf import libreoffice, page_images
-from app.kernel.text.table_reader import ZIP_MAGIC
+from app.kernel.text.spreadsheets.table_reader import ZIP_MAGIC
 
 
 def can_render(content: bytes) -> bool:

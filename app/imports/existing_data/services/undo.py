@@ -10,9 +10,9 @@ from app.association.register.services import cases as register_cases
 from app.imports.existing_data import queries
 from app.imports.existing_data.domain.drafts import MoveState
 from app.imports.existing_data.models import Move
-from app.imports.existing_data.services.drafting import list_parts_in_save_order
+from app.imports.existing_data.services.drafts import list_parts_in_save_order
 from app.imports.existing_data.services.kind import Kind
-from app.imports.existing_data.services.saving import describe_contents, record_audit, track_created_rows
+from app.imports.existing_data.services.save import describe_contents, record_audit, track_created_rows
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -14,7 +14,7 @@ from app.kernel.text.emails.message import (
     UnreadableMessage,
     hash_message_id,
 )
-from app.kernel.text.emails.reading import MAX_HEADERS_SIZE, read_headers, read_message
+from app.kernel.text.emails.reader import MAX_HEADERS_SIZE, read_headers, read_message
 
 __all__ = [
     "ACCEPTED",

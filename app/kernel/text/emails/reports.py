@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 
 from app.kernel.text.emails.message import Failure, Message
-from app.kernel.text.emails.quoting import is_forward_subject
+from app.kernel.text.emails.quotations import is_forward_subject
 
 HEADERS = {
     "auto-submitted", "precedence", "return-path", "x-autoreply", "x-autorespond", "x-failed-recipients",

@@ -11,8 +11,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
-from app.meetings.agenda.domain.not_held import NOT_HELD_WORD, NotHeldCause
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
+from app.meetings.agenda.domain.meeting.not_held import NOT_HELD_WORD, NotHeldCause
 
 
 class MeetingState(StrEnum):

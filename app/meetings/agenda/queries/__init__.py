@@ -1,6 +1,6 @@
 """Queries on meetings, agendas and summonses that other packages may use."""
 
-from app.meetings.agenda.queries.agenda import (
+from app.meetings.agenda.queries.items.agenda import (
     find_annex_of_document,
     find_item_about_case,
     find_matter_by_origin,
@@ -16,9 +16,8 @@ from app.meetings.agenda.queries.agenda import (
     load_agenda,
     map_case_choices,
 )
-from app.meetings.agenda.queries.budget import budget_cases
-from app.meetings.agenda.queries.by_link import compute_withheld
-from app.meetings.agenda.queries.meetings import (
+from app.meetings.agenda.queries.meeting.budget_items import budget_cases
+from app.meetings.agenda.queries.meeting.meetings import (
     AnnexRow,
     ItemRow,
     Papers,
@@ -30,6 +29,7 @@ from app.meetings.agenda.queries.meetings import (
     list_meetings_where,
     lock_meeting,
 )
-from app.meetings.agenda.queries.replies import ReplyRow, list_replies
-from app.meetings.agenda.queries.sending import find_last_summons, find_last_summons_with_document
-from app.meetings.agenda.queries.sent import find_sent_papers, get_annex_for_reader, load_papers
+from app.meetings.agenda.queries.summons.deliveries import find_last_summons, find_last_summons_with_document
+from app.meetings.agenda.queries.summons.personal_links import compute_withheld
+from app.meetings.agenda.queries.summons.replies import ReplyRow, list_replies
+from app.meetings.agenda.queries.summons.sent_papers import find_sent_papers, get_annex_for_reader, load_papers

@@ -16,8 +16,8 @@ from app.kernel.http.web import ViewResponse
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.meetings import MovedMeeting
+from app.meetings.agenda.queries.meeting.meetings import MovedMeeting
+from app.meetings.agenda.queries.summons import deliveries
 
 pages = Blueprint("meetings", __name__, url_prefix="/sammantraden")
 
@@ -70,5 +70,5 @@ def redirect_moved_meeting(error: MovedMeeting) -> ViewResponse:
 def _may_follow_move(actor: Actor | None, meeting: Meeting) -> bool:
     """Return whether the actor may learn a meeting's new day: as reader or as recipient."""
     return READ_MEETINGS.allows(actor, meeting) or (
-        actor is not None and sending.was_summoned(db.session(), meeting.id, actor.person_id)
+        actor is not None and deliveries.was_summoned(db.session(), meeting.id, actor.person_id)
     )

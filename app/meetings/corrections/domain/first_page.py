@@ -11,13 +11,13 @@ from datetime import time
 from typing import Any, Self
 
 from app.kernel.core.errors import DomainError
+from app.meetings.minutes.domain.attendance.arrivals import is_attending
+from app.meetings.minutes.domain.attendance.presence import NO_CLAIM, Attendee, Change
+from app.meetings.minutes.domain.attendance.roster_text import RosterLine, build_roster
+from app.meetings.minutes.domain.decision.outcomes import format_sitting_hours
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.movements import is_attending
-from app.meetings.minutes.domain.outcomes import format_sitting_hours
-from app.meetings.minutes.domain.presence import NO_CLAIM, Attendee, Change
-from app.meetings.minutes.domain.roster import RosterLine, build_roster
+from app.meetings.minutes.domain.room.big_screen import needs_quorum
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
-from app.meetings.minutes.domain.wall import needs_quorum
 
 _MOVEMENTS = {ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT}
 _GROUPS = {

@@ -31,7 +31,7 @@ from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import Origin
 from app.meetings.corrections import notifications, queries
 from app.meetings.corrections.documents import (
     build_correction_context,

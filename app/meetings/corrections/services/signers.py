@@ -14,8 +14,8 @@ from app.kernel.database import db
 from app.meetings.corrections.domain import CORRECTOR_WORDS, FIRST_PAGE, FIRST_PAGE_LABEL, STAND_IN_WORDS
 from app.meetings.corrections.models import CorrectionProposal, CorrectionSignature
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.freezing import list_appointed_signers
-from app.meetings.minutes.domain.presence import is_recused_in_any_part
+from app.meetings.minutes.domain.attendance.presence import is_recused_in_any_part
+from app.meetings.minutes.domain.locking.freeze_checks import list_appointed_signers
 from app.meetings.minutes.domain.terms import ATTESTED, SignerRole, format_signer_title
 
 if TYPE_CHECKING:

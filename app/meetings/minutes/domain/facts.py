@@ -14,13 +14,13 @@ from typing import Any, ClassVar, cast
 
 from app.association.organisation.domain import Charter
 from app.association.register.domain.rulings import MatterRuling
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPart
-from app.meetings.agenda.domain.agenda import is_close
+from app.meetings.agenda.domain.items.agenda import is_close
 from app.meetings.minutes.domain import terms
-from app.meetings.minutes.domain.drafts import Draft, draft_from_text
-from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.presence import Attendee, PresenceTable, build_presence_table, has_recusal
+from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable, build_presence_table, has_recusal
+from app.meetings.minutes.domain.decision.decision_draft import Draft, draft_from_text
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 
 _QUESTION_PREFIX = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)

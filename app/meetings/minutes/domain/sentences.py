@@ -6,9 +6,9 @@ from datetime import date, time
 from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import format_day, format_time, join_words, pluralize
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain import presence
+from app.meetings.minutes.domain.attendance import presence
+from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable, Service
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, format_question_suffix
-from app.meetings.minutes.domain.presence import Attendee, Change, PresenceTable, Service
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, Run
 
 _MODES = {Mode.VIDEO: "deltar på distans med ljud och bild", Mode.AUDIO: "deltar på distans med enbart ljud"}

@@ -14,14 +14,18 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.decision_checks import KEEPS_DECISION, VERDICT_FIELD, has_fallen_without_ruling
+from app.meetings.agenda.domain.items.agenda import KIND_WORDS
+from app.meetings.minutes.domain.attendance.presence import Attendee
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_checks import (
+    KEEPS_DECISION,
+    VERDICT_FIELD,
+    has_fallen_without_ruling,
+)
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
-from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter, keeps_earlier_decision
+from app.meetings.minutes.services.decision.rulings import FIELD_PREFIX, find_matter, keeps_earlier_decision
 
 NOBODY = 0
 

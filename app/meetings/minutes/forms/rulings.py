@@ -16,10 +16,10 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.http import forms
-from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision.decision_checks import VERDICT_FIELD
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services.rulings import FIELD_PREFIX, check_ruling
+from app.meetings.minutes.services.decision.rulings import FIELD_PREFIX, check_ruling
 
 NO_RULING = "none"
 SETTLING = (Verdict.ADOPT, Verdict.REJECT)

@@ -1,7 +1,10 @@
 """Services on minutes that other packages may use."""
 
 from app.meetings.minutes.services.access import lock_checks, paragraph_leaving, paragraph_panels, unlocked
-from app.meetings.minutes.services.attestation import (
+from app.meetings.minutes.services.decision.decision_clauses import add_clause, remove_clause, reword_clause
+from app.meetings.minutes.services.decision.rulings import check_ruling, confirm_text, set_ruling
+from app.meetings.minutes.services.locking.minutes_lock import unlock_immediate, unlock_minutes
+from app.meetings.minutes.services.signatures.attestation import (
     Proof,
     attested,
     attested_immediately,
@@ -13,6 +16,3 @@ from app.meetings.minutes.services.attestation import (
     prepare_extract,
     sign_version,
 )
-from app.meetings.minutes.services.decisions import add_clause, remove_clause, reword_clause
-from app.meetings.minutes.services.freezing import unlock_immediate, unlock_minutes
-from app.meetings.minutes.services.rulings import check_ruling, confirm_text, set_ruling

@@ -16,14 +16,18 @@ from app.kernel.database import audit_log, secrecy
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import documents, queries
-from app.meetings.minutes.domain.decision_list import ListedDecision
+from app.meetings.minutes.domain.attendance.roster_text import former_recusal_sentences
+from app.meetings.minutes.domain.decision.decision_list import ListedDecision
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.immediate import list_changes_since_frozen, with_attendee_names, with_frozen_seats
-from app.meetings.minutes.domain.roster import former_recusal_sentences
+from app.meetings.minutes.domain.signatures.immediate_attestation import (
+    list_changes_since_frozen,
+    with_attendee_names,
+    with_frozen_seats,
+)
 from app.meetings.minutes.domain.terms import ParagraphNote, ParagraphPanel, Problem
 from app.meetings.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, Room
-from app.meetings.minutes.queries import whole
-from app.meetings.minutes.queries.frozen import has_immediate_version, map_immediate_facts
+from app.meetings.minutes.queries import minutes_facts
+from app.meetings.minutes.queries.frozen_versions import has_immediate_version, map_immediate_facts
 from app.meetings.signing import queries as signing_queries
 
 if TYPE_CHECKING:
@@ -45,7 +49,7 @@ def require_writable(session: Session, meeting: Meeting) -> Minutes:
         DomainError: ``minutes.not_open``.
     """
     session.refresh(meeting, ["state", "version_id"], with_for_update={"read": True})
-    minutes = whole.find_minutes(session, meeting.id)
+    minutes = minutes_facts.find_minutes(session, meeting.id)
     if minutes is None or meeting.state not in WRITING_STATES:
         raise DomainError("minutes.not_open")
     return minutes

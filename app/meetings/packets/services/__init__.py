@@ -14,7 +14,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, bell, db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.queries.occasions import get_announced_time
+from app.meetings.agenda.queries.meeting.time_and_place import get_announced_time
 from app.meetings.packets import queries
 from app.meetings.packets.domain import FRONT, Contents, PacketChapter, Paper
 from app.meetings.packets.models import Packet

@@ -21,11 +21,11 @@ from app.kernel.http.web import ViewResponse
 from app.kernel.text.charsets import decode_text
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.agenda.domain.replying import accepts_replies
+from app.meetings.agenda.domain.items.agenda import KIND_WORDS
+from app.meetings.agenda.domain.summons.replies import accepts_replies
 from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
-from app.meetings.agenda.routes import annex_pages
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.routes.annexes import annex_pages
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.reader import domain, queries, services
 from app.meetings.reader.queries import NoteRow
 from app.meetings.reader.routes import annexes
@@ -169,7 +169,7 @@ def _record_summons_opened(meeting: Meeting) -> None:
     session = db.session()
     summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     if summons is not None:
-        summoning.record_opening_separately(session, summons_id=summons.id, person_id=require_actor().person_id)
+        send_summons.record_opening_separately(session, summons_id=summons.id, person_id=require_actor().person_id)
 
 
 def _get_text_size() -> domain.TextSize:

@@ -27,7 +27,7 @@ from app.kernel.database import db
 from app.kernel.database.storage import get_storage
 from app.kernel.text import emails
 from app.meetings.agenda.queries import AnnexRow
-from app.meetings.agenda.routes import annex_pages
+from app.meetings.agenda.routes.annexes import annex_pages
 from app.meetings.reader import queries
 from app.meetings.reader.domain import reports, texts
 from app.meetings.reader.routes import file_texts

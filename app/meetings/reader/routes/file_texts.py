@@ -19,9 +19,9 @@ from app.documents.file_text.domain.uploads import NOT_READ_YET, FileText, Scann
 from app.documents.files import domain as files
 from app.kernel.core.workload import Workload, announce
 from app.kernel.database.storage import get_storage
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.meetings.agenda.queries import AnnexRow
-from app.meetings.agenda.routes import annex_pages
+from app.meetings.agenda.routes.annexes import annex_pages
 
 _CACHE_SIZE = 256  # files
 _SECONDS_PER_PAGE = 4  # the CPU time that one page load may spend on parsing

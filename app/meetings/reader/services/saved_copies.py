@@ -20,9 +20,9 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import AnnexRow
-from app.meetings.agenda.queries.meetings import SentPapers
-from app.meetings.agenda.queries.sent import find_sent_papers
-from app.meetings.agenda.services import tokens
+from app.meetings.agenda.queries.meeting.meetings import SentPapers
+from app.meetings.agenda.queries.summons.sent_papers import find_sent_papers
+from app.meetings.agenda.services.summons import link_tokens
 from app.meetings.reader import domain, queries
 
 if TYPE_CHECKING:
@@ -80,4 +80,4 @@ def _list_hashes(annexes: Iterable[AnnexRow], sent: SentPapers | None) -> list[s
 
 
 def _sign(content: str) -> str:
-    return tokens.sign(f"saved papers:{content}")
+    return link_tokens.sign(f"saved papers:{content}")

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from app.kernel.text.rich_text import format_label
+from app.kernel.text.rich.rich_text import format_label
 from app.kernel.text.swedish import join_words
 from app.kernel.text.word_diff import TextPiece, diff_words
-from app.meetings.minutes.domain.freezing import AttestationDates
+from app.meetings.minutes.domain.locking.freeze_checks import AttestationDates
 
 FRONT = 0  # the place of what is no §: who was there, where and when, who signs
 FRONT_WORDS = "Första sidan"

@@ -11,7 +11,7 @@ from difflib import SequenceMatcher
 from itertools import compress, pairwise, product
 from typing import NamedTuple
 
-from app.kernel.text.rewording import fold_line, pair_lines
+from app.kernel.text.rich.apply_edits import fold_line, pair_lines
 
 # A word or a punctuation mark, with the space before it. "150 000", "3,5" and a date are one token each, so that a
 # merge cannot combine digits from both sides into a number that nobody wrote.

@@ -13,8 +13,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from app.kernel.text.rewording import measure_likeness, pair_lines
-from app.kernel.text.word_lines import Line
+from app.kernel.text.rich.apply_edits import measure_likeness, pair_lines
+from app.kernel.text.word.word_lines import Line
 from app.meetings.review.domain.merging import iter_possible_originals, merge_words
 from app.meetings.review.domain.word_layout import Keys
 

@@ -10,12 +10,12 @@ from collections.abc import Collection, Sequence
 
 from app.association.register.domain.funding_cases import states_verdict
 from app.kernel.text.clauses import CONDITION_LABEL, REASONS_LABEL
-from app.kernel.text.word_lines import Line
+from app.kernel.text.word.word_lines import Line
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain import endings
-from app.meetings.minutes.domain.decision_result import Clause, Decision
-from app.meetings.minutes.domain.drafts import Draft
-from app.meetings.minutes.domain.elections import digest_clause
+from app.meetings.minutes.domain.decision import standard_clauses
+from app.meetings.minutes.domain.decision.chair_election import digest_clause
+from app.meetings.minutes.domain.decision.decision_draft import Draft
+from app.meetings.minutes.domain.decision.decision_result import Clause, Decision
 from app.meetings.minutes.domain.facts import ParagraphFacts
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.review.domain.merging import align
@@ -66,7 +66,7 @@ def list_editable(paragraph: ParagraphFacts, decision: Decision, elections: Coll
 
     ``elections`` has the digests of the clauses that elect somebody to an office.
     """
-    is_undecided = paragraph.draft.outcome in endings.UNDECIDED
+    is_undecided = paragraph.draft.outcome in standard_clauses.UNDECIDED
     # An undecided § has no att-sats, a ballot is about the present wording, and the attesters' § is generated.
     if is_undecided or paragraph.deliberation.ballots or paragraph.standing is StandingPart.ATTESTERS:
         return None

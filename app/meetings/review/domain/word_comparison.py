@@ -15,10 +15,10 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from itertools import groupby
 
-from app.kernel.text.rewording import fold_line, pair_lines
+from app.kernel.text.rich.apply_edits import fold_line, pair_lines
 from app.kernel.text.swedish import join_words
-from app.kernel.text.word_lines import Line
-from app.kernel.text.word_links import WRITTEN_ADDRESS
+from app.kernel.text.word.word_lines import Line
+from app.kernel.text.word.word_links import WRITTEN_ADDRESS
 from app.meetings.review.domain import word_layout
 from app.meetings.review.domain.word_edits import FIELD_LABELS, Comparison, Edit, Target
 from app.meetings.review.domain.word_fields import find_field_change

@@ -8,8 +8,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from app.kernel.text.rewording import fold_line
-from app.kernel.text.word_lines import Line, Remark
+from app.kernel.text.rich.apply_edits import fold_line
+from app.kernel.text.word.word_lines import Line, Remark
 from app.meetings.review.domain.word_layout import Keys, Layout
 
 SENTENCES = {

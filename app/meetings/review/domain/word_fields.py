@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from app.kernel.text.rewording import ITEM, format_item, keep_typed_minus
-from app.kernel.text.word_lines import Line
+from app.kernel.text.rich.apply_edits import ITEM, format_item, keep_typed_minus
+from app.kernel.text.word.word_lines import Line
 from app.meetings.review.domain import word_clauses
 from app.meetings.review.domain.word_edits import Target, replace_lines
 from app.meetings.review.domain.word_layout import Keys

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from itertools import pairwise, takewhile
 from typing import NamedTuple
 
-from app.kernel.text.rewording import fold_line
-from app.kernel.text.word_lines import Line
+from app.kernel.text.rich.apply_edits import fold_line
+from app.kernel.text.word.word_lines import Line
 
 COVER = 0  # in place of a §'s id
 _PAGE_NUMBER = re.compile(r"\t\d+$")

@@ -13,8 +13,8 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from app.kernel.text.rewording import fold_line
-from app.kernel.text.word_lines import Line
+from app.kernel.text.rich.apply_edits import fold_line
+from app.kernel.text.word.word_lines import Line
 from app.meetings.review.domain import word_clauses
 from app.meetings.review.domain.word_edits import Target
 from app.meetings.review.domain.word_versions import LinePair, SectionVersions, get_printed_index

@@ -13,8 +13,8 @@ a line is to normalise its spaces and hyphens for comparison.
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from app.kernel.text.rewording import ITEM, fold_line, measure_likeness
-from app.kernel.text.word_lines import Line
+from app.kernel.text.rich.apply_edits import ITEM, fold_line, measure_likeness
+from app.kernel.text.word.word_lines import Line
 from app.meetings.review.domain import word_clauses
 from app.meetings.review.domain.rebasing import SAME_LINE, iter_rebased
 from app.meetings.review.domain.word_edits import Comparison, Present, Target

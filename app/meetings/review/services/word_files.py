@@ -17,25 +17,26 @@ from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import PROTOKOLL
 from app.documents.word import NotWordError
-from app.documents.word.returned import ReturnedFile, read_returned
+from app.documents.word.reviewed_copy import ReturnedFile, read_returned
 from app.documents.word.stamps import Stamper, add_stamp
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, secrecy
-from app.kernel.text.notation import Notation
 from app.kernel.text.office_archive import MAX_AWAITED_XML_MB, is_long_document
-from app.kernel.text.rewording import list_lines, reword
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.apply_edits import list_lines, reword
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain import sentences
-from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
 from app.meetings.minutes.policies import WRITE_MINUTES
-from app.meetings.minutes.queries.frozen import list_versions
-from app.meetings.minutes.services import access, writing
-from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
+from app.meetings.minutes.queries.frozen_versions import list_versions
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.decision.decision_clauses import lock_decision_for_edit, store_decision
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.review import domain, queries, services
 from app.meetings.review.domain import merging, word_clauses, word_comparison, word_edits, word_layout
 from app.meetings.review.domain.word_edits import Edit, Present, Target
@@ -332,7 +333,7 @@ def apply_edit(session: Session, *, actor: Actor, meeting: Meeting, comment_id: 
         values[edit.target.value] = reword(values[edit.target.value], merged_lines)
     else:
         values[edit.target.value] = "\n".join(merged_lines)
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         session,
         actor=actor,
         meeting=meeting,

@@ -16,11 +16,13 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.kernel.text.notes import Answer, Note, NoteKind
+from app.kernel.text.margin_notes import Answer, Note, NoteKind
 from app.meetings.minutes.domain.terms import label_to_anchor
 from app.meetings.minutes.queries import load_minutes
-from app.meetings.minutes.queries.treatments import list_confirmations
-from app.meetings.minutes.services import freezing, reported, roster
+from app.meetings.minutes.queries.case_paragraphs import list_confirmations
+from app.meetings.minutes.services.attendance import roster
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import reported_records
 from app.meetings.review import domain as review
 from app.meetings.review import queries as review_queries
 from app.meetings.review.routes import find_version_read_before
@@ -34,7 +36,7 @@ def compare_with_sources(session: Session, version: MinutesVersion) -> tuple[lis
     """Return what has been corrected elsewhere since a version was locked: as sentences, and parts of the text."""
     facts = load_minutes(session, version.meeting_id)
     locked = review.map_parts_by_place(version.data)
-    context = freezing.build_context_for_comparing(session, facts, version)
+    context = minutes_lock.build_context_for_comparing(session, facts, version)
     current = review.map_parts_by_place(context)
     differences = [
         replace(difference, label=f"{label}: {difference.label}")
@@ -42,7 +44,7 @@ def compare_with_sources(session: Session, version: MinutesVersion) -> tuple[lis
         for difference in review.diff_part(place, locked[place], current[place])
     ]
     sentences = [change.sentence for change in roster.list_seat_changes(session, facts)]
-    sentences += [problem.sentence for problem in reported.warn_of_bullets(session, facts)]
+    sentences += [problem.sentence for problem in reported_records.warn_of_bullets(session, facts)]
     for old, new in zip(version.data["deltagande"]["personer"], context["deltagande"]["personer"], strict=False):
         if old["namn"] == new["namn"] and old["organisation"] != new["organisation"]:  # the parts leave it out
             sentences.append(f"{old['organisation']} heter nu {new['organisation']}.")

@@ -11,7 +11,7 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.meetings.signing import routes
 from app.meetings.signing.forms import AcceptForm, SignedForm
-from app.meetings.signing.services import returned
+from app.meetings.signing.services import signed_pdfs
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
@@ -29,9 +29,9 @@ def receive_signed(day: date, number: int | None = None) -> ViewResponse:
     if form.validate_on_submit():
         upload = form.service_kwargs
         with db.reading_ahead() as reading:
-            returned.assess_signed(reading, routes.get_version_for_office(day, number), **upload)
+            signed_pdfs.assess_signed(reading, routes.get_version_for_office(day, number), **upload)
         if stored := form.run_for_result(
-            returned.receive_signed, actor=require_actor(), version_id=version.id, **upload
+            signed_pdfs.receive_signed, actor=require_actor(), version_id=version.id, **upload
         ):
             return redirect_to("signing.signed_file", **routes.build_url_values(day, number), file_id=stored.id)
     return routes.render_signing_page(routes.get_readable_version(day, number), form)
@@ -49,7 +49,7 @@ def signed_file(day: date, file_id: int, number: int | None = None) -> ViewRespo
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> ViewResponse:
     """Download a signed PDF as it was uploaded."""
     version = routes.get_readable_version(day, number)
-    file, _ = returned.get_received_pdf(db.session(), version.id, file_id)
+    file, _ = signed_pdfs.get_received_pdf(db.session(), version.id, file_id)
     return routes.download_corrected(file, version)
 
 
@@ -59,13 +59,13 @@ def accept_signed(day: date, file_id: int, number: int | None = None) -> ViewRes
     """Register whose signatures the PDF shows."""
     version = routes.get_version_for_office(day, number)
     form = AcceptForm().choose_from(version)
-    if form.run_on_submit(returned.accept_signed, version_id=version.id, file_id=file_id):
+    if form.run_on_submit(signed_pdfs.accept_signed, version_id=version.id, file_id=file_id):
         return routes.redirect_to_signing("Underskrifterna är registrerade.", day, number)
     return _render_signed_file_page(routes.get_readable_version(day, number), file_id, form)
 
 
 def _render_signed_file_page(version: MinutesVersion, file_id: int, form: AcceptForm | None = None) -> ViewResponse:
-    file, report = returned.get_received_pdf(db.session(), version.id, file_id)
+    file, report = signed_pdfs.get_received_pdf(db.session(), version.id, file_id)
     if form is None and version.waiting and require_actor().may(routes.HANDLE_SIGNING, version):
         form = AcceptForm(formdata=None).choose_from(version)
         form.person_ids.data = list(report.named)

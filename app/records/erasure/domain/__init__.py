@@ -10,7 +10,7 @@ from typing import Any
 from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256, ERASED_TITLE
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import mask_personal_numbers, personal_number_spans
+from app.kernel.text.sensitive_content import mask_personal_numbers, personal_number_spans
 
 ERASE_RECORDS = permission("erasure.erase", is_office)
 # Read, in excerpts, everything that is stored. Only those who read every marked case may have it.

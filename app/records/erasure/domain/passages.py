@@ -9,11 +9,11 @@ from typing import Any
 from urllib.parse import unquote
 
 from app.kernel.text.cleaning import HYPHENS
-from app.kernel.text.editor_tree import normalize_blocks
-from app.kernel.text.notation import Block
-from app.kernel.text.rich_text import format_words, has_words
-from app.kernel.text.sensitive import MASKED, possible_number_spans
-from app.kernel.text.stored_text import BLOCKS_SUFFIX
+from app.kernel.text.rich.editor_tree import normalize_blocks
+from app.kernel.text.rich.notation import Block
+from app.kernel.text.rich.rich_text import format_words, has_words
+from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX
+from app.kernel.text.sensitive_content import MASKED, possible_number_spans
 
 MIN_LENGTH, MAX_LENGTH = 3, 2000
 _CONTEXT = 70  # characters on each side of a hit

@@ -23,11 +23,11 @@ from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, MinutesVersion, Paragraph
 from app.records.erasure.domain import Fate, choose_fate_tag
 from app.records.erasure.domain.passages import Excerpt, Passage
-from app.records.erasure.queries import scanning
+from app.records.erasure.queries import passage_search
 from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices
 from app.records.erasure.queries.links import DOCUMENT, FILE, Ref, get_table, map_owners, select_rows
+from app.records.erasure.queries.passage_search import CONTENT, Match
 from app.records.erasure.queries.protection import map_lasting_protections
-from app.records.erasure.queries.scanning import CONTENT, Match
 from app.records.erasure.queries.unindexed_mail import UnsearchedMail, count_unsearched, select_dropped_ids
 
 _LOCKED = "Protokollet är låst för justering. Texten kan gallras om protokollet låses upp."
@@ -207,7 +207,7 @@ def _name_some(names: Sequence[str]) -> str:
 def find_passage(session: Session, actor: Actor, passage: Passage) -> Findings:
     """Find the passage in everything that is stored, and group the hits by what they belong to."""
     unsearched_post = count_unsearched(session, passage)  # first, or what the worker reads meanwhile is in neither
-    scan = scanning.scan(session, passage)
+    scan = passage_search.scan(session, passage)
     matches = _drop_repetitions(scan.matches)
     owners = map_owners(session, {_get_owner_key(match.ref) for match in matches})
     rows = {ref for found in owners.values() for ref in found}

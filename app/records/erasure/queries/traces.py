@@ -23,7 +23,7 @@ from app.kernel.core.state_machine import JobState
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Annex, Meeting, Summons
-from app.meetings.agenda.queries.agenda import ITEM_REMOVED
+from app.meetings.agenda.queries.items.agenda import ITEM_REMOVED
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.packets.models import Packet
 from app.records.erasure import domain

@@ -12,9 +12,9 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Submission
 from app.kernel.core import clock
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared import Statement, execute, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.agenda import ITEM_REMOVED
+from app.meetings.agenda.queries.items.agenda import ITEM_REMOVED
 from app.records.erasure.queries.protection import list_referring_columns
 
 _DROPPED_KINDS = (EMAIL_KIND, RECEIVED_KIND)

@@ -19,7 +19,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db, erasure, holds
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
-from app.kernel.text.stored_text import BLOCKS_SUFFIX
+from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX
 from app.kernel.text.swedish import join_words
 from app.records.erasure import domain
 from app.records.erasure.domain import Ground, GroundKind
@@ -29,8 +29,8 @@ from app.records.erasure.queries import traces
 from app.records.erasure.queries.choices import COPY_TABLES
 from app.records.erasure.queries.hits import Findings, Hit, find_passage
 from app.records.erasure.queries.links import FILE, Ref, find_row, get_table
+from app.records.erasure.queries.passage_search import CALENDAR, CONTENT, is_json
 from app.records.erasure.queries.protection import is_recent_bookkeeping
-from app.records.erasure.queries.scanning import CALENDAR, CONTENT, is_json
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import stop_email
 from app.records.erasure.services.files import drop_draft_packets, get_document_data, redact_document, redact_message

@@ -13,7 +13,7 @@ from app.decisions.public_minutes.models import Masking, PublishedVersion
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.records.exposure.models import Exposure, ExposureEmail
 

@@ -26,7 +26,7 @@ from app.funding.initiatives.models import Initiative
 from app.kernel.database import secrecy
 from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain.reported import is_citation
+from app.meetings.agenda.domain.items.reported_records import is_citation
 from app.meetings.agenda.models import Annex
 from app.meetings.minutes.models import Paragraph
 

@@ -20,7 +20,7 @@ from app.documents.secret_text.domain import Passage
 from app.documents.secret_text.queries import build_source_finding
 from app.kernel.core import clock
 from app.kernel.database.secrecy import Ground
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.records.record_requests.models import RecordRequest, RequestedRecord

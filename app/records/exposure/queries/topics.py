@@ -16,9 +16,9 @@ from app.association.register.models import Record, RecordFile
 from app.documents.sealing.models import PdfExport
 from app.kernel.database import secrecy
 from app.kernel.database.secrecy import Ground
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveKind
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.domain.journey import scan_summons
+from app.meetings.agenda.domain.meeting.progress import scan_summons
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.domain.terms import format_label

@@ -27,7 +27,7 @@ from app.documents.secret_text.queries.fields import iter_passages_of
 from app.kernel.database import secrecy
 from app.kernel.mail.outbox import Clearance, OutboxMessage, mark_refused, pending_filters
 from app.kernel.mail.statuses import STOPPED_NOTE
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.kernel.text.swedish import format_day, join_words
 from app.records.exposure.domain import Finding
 from app.records.exposure.queries import copies, list_exposures, reasons, web

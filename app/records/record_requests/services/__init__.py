@@ -19,7 +19,7 @@ from app.kernel.database import audit_log
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.database.secrecy import Approval
 from app.kernel.mail import outbox
-from app.kernel.mail.templating import Email, queue_rendered
+from app.kernel.mail.templates import Email, queue_rendered
 from app.records.record_requests import documents, domain, queries
 from app.records.record_requests.domain import Outcome, Step, Upload
 from app.records.record_requests.models import RecordRequest, RequestedRecord

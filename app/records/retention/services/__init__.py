@@ -7,7 +7,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.kernel.text.sensitive import personal_number_spans
+from app.kernel.text.sensitive_content import personal_number_spans
 from app.records.retention import domain, queries
 from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import DISPOSABLE_KINDS, Disposable

@@ -15,9 +15,9 @@ from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
 from app.funding.ledger.domain.activities import Activity
 from app.funding.reports.domain.results import COLUMNS
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText, has_own_blocks
-from app.kernel.text.stored_text import join_texts, read_value
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks
+from app.kernel.text.rich.stored_text import join_texts, read_value
 from app.kernel.text.swedish import capfirst, format_day, join_words
 
 TEXT_HEADINGS = {

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, iter_tables
-from app.kernel.text.notation import Block
-from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.rich.notation import Block
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 
 _LABEL = re.compile(r"not\s*(\d+)\b[\s.:–—-]*", re.IGNORECASE)
 _HEADING = re.compile(r"\s*(?:#{1,6}\s+(.+)|\*\*(not\s*\d.*)\*\*\s*)", re.IGNORECASE)

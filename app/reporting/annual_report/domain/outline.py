@@ -10,7 +10,7 @@ from itertools import takewhile
 from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements, balance_sheet
 from app.funding.figures.domain import prose, secrecy
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Picture, Table, iter_tables, iter_words
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report.domain import commitments, figures, initiatives, notes
 from app.reporting.annual_report.domain.disclosures import Disclosure, list_disclosures
@@ -487,7 +487,7 @@ class Draft:
         text = "\n".join([section.heading, section.text, *captions])
         remarks = prose.check_prose(text, self.computed.fields) + [
             prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
-            for number in sensitive.truncated_personal_numbers(text)
+            for number in sensitive_content.truncated_personal_numbers(text)
         ]
         if secrecy.find_names([text], self.secret_names):
             remarks.append(prose.Remark(secrecy.NAMED_IN_PROSE, stops=False))
@@ -579,7 +579,7 @@ class Draft:
             if remark.stops:
                 yield Flaw(f"{heading}: {remark.text}", stops=True, check=True)
 
-    def scan_for_personal_numbers(self, place: str) -> list[sensitive.SensitiveFinding]:
+    def scan_for_personal_numbers(self, place: str) -> list[sensitive_content.SensitiveFinding]:
         """Return the personnummer in what would be printed (rule GDPR)."""
         cover = Chapter("Omslag", tuple(self.pictures.get(None, ())))
         return [
@@ -587,7 +587,7 @@ class Draft:
             for chapter in (cover, *self.chapters, *self.annexed)
             for part in (chapter.heading, *chapter.parts)
             for text in iter_words(part)
-            for finding in sensitive.scan_text(text, place=place, where=f"avsnittet {chapter.heading}")
+            for finding in sensitive_content.scan_text(text, place=place, where=f"avsnittet {chapter.heading}")
         ]
 
 

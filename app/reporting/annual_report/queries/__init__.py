@@ -24,8 +24,8 @@ from app.funding.figures.domain import exhibits, snapshots
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log, db, editing, memo
-from app.kernel.database.prepared import execute, prepared
+from app.kernel.database import audit_log, db, edit_conflicts, memo
+from app.kernel.database.prepared_statements import execute, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
@@ -354,7 +354,7 @@ def find_deciding_meeting(session: Session, document: YearDocument) -> Meeting |
 
 def publication_version(document: YearDocument) -> int:
     """Return a version that changes with the final file and each time it is unpublished."""
-    return editing.content_version((document.final_id, document.times_unpublished))
+    return edit_conflicts.content_version((document.final_id, document.times_unpublished))
 
 
 def select_budget_cases() -> Select[*tuple[int | None]]:

@@ -9,7 +9,7 @@ from app.documents.secrecy import queries as secret_files
 from app.funding.figures.domain.secrecy import find_names_in_paper
 from app.funding.initiatives.queries.names import list_names_hidden_by, list_secret_names
 from app.kernel.database.secrecy import FILES, Approval, map_grounds
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.models import YearDocument
 

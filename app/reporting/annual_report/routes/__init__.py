@@ -27,13 +27,13 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.queries.by_link import list_person_ids_with_login
+from app.meetings.agenda.queries.summons.personal_links import list_person_ids_with_login
 from app.reporting.annual_report import documents, domain, notifications, queries, services
 from app.reporting.annual_report.domain import READ_DOCUMENT, DocumentState, PaperKind, outline, progress
 from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
-from app.reporting.annual_report.services.writing import create_document
+from app.reporting.annual_report.services.drafts import create_document
 
 if TYPE_CHECKING:
     from app.association.register.models import Case

@@ -11,7 +11,7 @@ from app.documents.files.domain import clean_filename
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
-from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, initiatives, outline

@@ -12,8 +12,8 @@ from app.kernel.core.actor import Actor
 from app.reporting.annual_report import domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, PaperKind
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import signing, transition
-from app.reporting.annual_report.services.adopting import return_to_draft
+from app.reporting.annual_report.services import signatures, transition
+from app.reporting.annual_report.services.adoption import return_to_draft
 
 
 def refer_back(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
@@ -34,7 +34,7 @@ def adopt_document(session: Session, actor: Actor | None, document: YearDocument
     if document.budget_id is not None:
         budget_effects.adopt_with_plan(session, actor=actor, budget_id=document.budget_id, decision=decision)
     if document.kind is not PaperKind.ANNUAL:
-        signing.make_final(session, actor, document)
+        signatures.make_final(session, actor, document)
     elif not get_charter(session).signs_on_paper:
         signers = queries.list_awaited_signers(session, document)
         queue_reminder_email(session, notifications.build_signature_request(session, document, signers), document)

@@ -12,7 +12,7 @@ from app.kernel.database import db
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import adopting, effects, record_audit
+from app.reporting.annual_report.services import adoption, effects, record_audit
 
 
 def find_document_matter(session: Session, case_id: int) -> Matter | None:
@@ -45,7 +45,7 @@ class DocumentMatter(Matter):
         return self.document.frozen.sha256 if self.document.frozen else ""
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
-        return adopting.build_ruling(self.document, verdict)
+        return adoption.build_ruling(self.document, verdict)
 
     def store_annex(self, actor: Actor, ruling: MatterRuling) -> tuple[str, int]:  # noqa: ARG002
         return f"{self.title}, enligt styrelsens beslut", db.require(self.document.frozen_id)
@@ -83,10 +83,10 @@ class DocumentMatter(Matter):
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         """Put the proposed document on a meeting's agenda."""
-        adopting.place_on_agenda(self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id)
+        adoption.place_on_agenda(self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id)
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
-        adopting.set_meeting_date(self.document, held_on)
+        adoption.set_meeting_date(self.document, held_on)
 
     def on_left(self, actor: Actor | None) -> None:
         self.document.meeting_on = None
@@ -124,7 +124,7 @@ class DocumentMatter(Matter):
         """Store the attested § (None clears it), and clear the meeting date."""
         document = self.document
         document.meeting_on = None
-        adopting.clear_paragraph(document)
+        adoption.clear_paragraph(document)
         if signed is not None:
             document.record_id, document.paragraph_label = signed.record_id, signed.paragraph_label
             document.clauses = list(signed.clauses)

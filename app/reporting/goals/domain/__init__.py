@@ -6,7 +6,7 @@ from enum import StrEnum
 from app.funding.figures.domain.display import compute_percent
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
-from app.kernel.text import sensitive
+from app.kernel.text import sensitive_content
 
 SEE_GOALS = permission("social_accounts.see", is_office, is_board, is_auditor)
 EDIT_GOALS = permission("social_accounts.edit", is_office)
@@ -90,7 +90,7 @@ _SHARES = (
 def require_valid_texts(**texts: str) -> None:
     """Reject a personnummer, or a percentage that contradicts its numbers (rule SHARE)."""
     for field, text in texts.items():
-        if numbers := sensitive.truncated_personal_numbers(text):
+        if numbers := sensitive_content.truncated_personal_numbers(text):
             raise DomainError("social.personal_number", field=field, number=numbers[0])
         for match in (share_match for pattern in _SHARES for share_match in pattern.finditer(text)):
             correct_percent = compute_percent(int(match["part"]), int(match["whole"]))

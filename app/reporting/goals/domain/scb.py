@@ -13,7 +13,7 @@ from functools import lru_cache
 from app.funding.figures.domain import GENDERS, Gender
 from app.funding.figures.domain.display import format_count
 from app.kernel.core.errors import DomainError
-from app.kernel.text import unread
+from app.kernel.text import skipped_content
 from app.kernel.text.cleaning import clean_line, fold_for_search
 from app.reporting.goals.domain import equivalents
 from app.reporting.goals.domain.equivalents import DEFAULT_AGES, NATION, Figures, Key, filter_member_regions
@@ -204,12 +204,14 @@ def _read_body(rows: _Rows, places: Collection[str]) -> tuple[list[_Cell], list[
         if unplaced_cells := [
             cells[column] for column in cells if not (_has_month_and_region(labelled[column]) or column in code_columns)
         ]:
-            unread_rows.append(unread.describe_row(row_number, [*filter(_is_text, row), *unplaced_cells]))
+            unread_rows.append(skipped_content.describe_row(row_number, [*filter(_is_text, row), *unplaced_cells]))
         for column, cell in enumerate(row):
             if cell and column not in used_columns:
                 unused_cells.setdefault(column, []).append(cell)
     headings = dict(enumerate(rows[start - 1]))
-    columns = [unread.describe_column(headings.get(column, ""), cells) for column, cells in unused_cells.items()]
+    columns = [
+        skipped_content.describe_column(headings.get(column, ""), cells) for column, cells in unused_cells.items()
+    ]
     return body, [*unread_rows, *columns]
 
 

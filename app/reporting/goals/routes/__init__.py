@@ -7,7 +7,7 @@ from flask import Blueprint, render_template, request, url_for
 
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.core import clock
-from app.kernel.database import audit_log, db, editing
+from app.kernel.database import audit_log, db, edit_conflicts
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import ConfirmForm, coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to, year_tabs
@@ -259,7 +259,7 @@ def make_final(year: int) -> ViewResponse:
     sources = queries.Sources(db.session(), plan)
     areas = queries.compute_areas(sources)
     content = plan.edition, queries.serialize_snapshot(sources, areas)
-    form = ConfirmForm(version=editing.content_version(content))
+    form = ConfirmForm(version=edit_conflicts.content_version(content))
     if form.run_on_submit(services.make_final, plan=plan):
         return flash_and_redirect("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
     remarks = build_remark_rows(sources, areas)

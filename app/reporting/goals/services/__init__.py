@@ -9,7 +9,7 @@ from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 from app.reporting.goals import queries
 from app.reporting.goals.domain import DEFAULT_AREAS, gender, goals, require_valid_texts
 from app.reporting.goals.models import GenderMeasure, GoalArea, GoalYear, YearGoal
@@ -81,7 +81,7 @@ def write_intro(session: Session, *, actor: Actor, plan: GoalYear, version: int,
     lock_open_year(session, plan)
     require_valid_texts(text=text)
     labels = {"text": "Inledning"}
-    if changes := editing.save(session, plan, {"text": text}, version=version, labels=labels):
+    if changes := edit_conflicts.save(session, plan, {"text": text}, version=version, labels=labels):
         _record_audit(session, actor, plan, "written", "skrev i inledningen", **changes)
 
 
@@ -104,7 +104,7 @@ def save_area(
     verb = "ändrade" if area else "lade till"
     if area:
         labels = {"name": "Namn", "text": "Text"}
-        changes = editing.save(session, area, values, version=version, labels=labels)
+        changes = edit_conflicts.save(session, area, values, version=version, labels=labels)
     else:
         area = GoalArea(**values)
         plan.areas.append(area)
@@ -146,7 +146,7 @@ def save_goal(
         has_same_scale = previous_aim.yardstick.scale is aim.yardstick.scale
         keeps_result = has_same_scale and aim.yardstick.origin == goals.TYPED
         values = asdict(replace(aim, result=goal.result if keeps_result else "", comment=goal.comment))
-        if editing.save(session, goal, values, version=version, labels={"text": "Mål"}):
+        if edit_conflicts.save(session, goal, values, version=version, labels={"text": "Mål"}):
             previous_texts = [previous_aim.text, previous_aim.indicator, previous_aim.target_words, previous_aim.result]
             details["replaced"] = [("Mål", "\n".join(filter(None, previous_texts)))]
     verb = "ändrade" if goal else "lade till"
@@ -183,7 +183,7 @@ def save_goal_result(
         raise DomainError("social.no_comment", field="comment")
     values = {"result": aim.result, "comment": comment}
     labels = ({"result": "Resultat"} if is_manual else {}) | {"comment": "Kommentar"}
-    if changes := editing.save(session, goal, values, version=version, labels=labels):
+    if changes := edit_conflicts.save(session, goal, values, version=version, labels=labels):
         _record_audit(session, actor, plan, "followed_up", f"följde upp målet ”{goal.text}”", **changes)
 
 
@@ -207,7 +207,7 @@ def save_measure(
     values |= {"name": name, "source": source}
     verb, before = "ändrade" if measure else "lade till", {}
     if measure:
-        changes = editing.save(session, measure, values, version=version, labels={"name": "Mått"})
+        changes = edit_conflicts.save(session, measure, values, version=version, labels={"name": "Mått"})
         before = changes["before"] if changes else {}
     else:
         measure = GenderMeasure(**values)

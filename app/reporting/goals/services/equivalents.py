@@ -11,8 +11,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.read_ahead import reusable
 from app.kernel.database import audit_log
-from app.kernel.text import table_reader, unread
+from app.kernel.text import skipped_content
 from app.kernel.text.parsing import ParseError
+from app.kernel.text.spreadsheets import table_reader
 from app.reporting.goals import queries
 from app.reporting.goals.domain import scb
 from app.reporting.goals.domain.equivalents import DEFAULT_AGES
@@ -41,7 +42,7 @@ def parse_scb_file(content: bytes, kommun_names: Sequence[str], ages: str = DEFA
             others = (other for other in sheets if other is not sheet and other.cells)
             unread_content = (
                 *table.unread,
-                *(unread.describe_sheet(other.name, other.rows) for other in others),
+                *(skipped_content.describe_sheet(other.name, other.rows) for other in others),
                 *(text for other in sheets for text in other.unread),
             )
             return replace(table, remarks=(*table.remarks, *sheet.cautions), unread=unread_content)
@@ -64,7 +65,7 @@ def import_file(session: Session, *, actor: Actor, name: str, content: bytes) ->
         read_at=clock.now(),
         rows=[[*key, *numbers] for key, numbers in parsed.figures.items()],
         ages=parsed.ages,
-        remarks=[*parsed.remarks, *(f"{unread.HEADING}: {text}" for text in parsed.unread)],
+        remarks=[*parsed.remarks, *(f"{skipped_content.HEADING}: {text}" for text in parsed.unread)],
     )
     session.add(file)
     _record_audit(session, actor, file, "read", f"läste in helårsekvivalenter ur {file.name}")

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 from app.reporting.goals import domain, notifications, queries, services
 from app.reporting.goals.domain.examples import MACHINE, PARTS, Event, ExampleState, find_identifying_words
 from app.reporting.goals.models import GoodExample
@@ -46,7 +46,7 @@ def save_example(
         _record_audit(session, actor, example, "written", f"skrev ett gott exempel för {year}")
     elif texts != example.texts:
         _require_not_in_final_year(session, example)
-        editing.save(session, example, texts, version=version, labels=PARTS)
+        edit_conflicts.save(session, example, texts, version=version, labels=PARTS)
         _transition_example(session, actor, example, Event.CHANGE, "ändrade exemplet")
         example.changed_by_id, example.read_by_id = actor.person_id, None
         example.remark = ""

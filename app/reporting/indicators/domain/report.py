@@ -10,12 +10,12 @@ from app.funding.figures.domain import GENDERS, Gender, exhibits
 from app.funding.figures.domain.display import HIDDEN, compute_percent, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit, build_per_cent_cell
 from app.kernel.core.money import NBSP
-from app.kernel.text.notation import Block, shift_formats
-from app.kernel.text.rich_text import RichText, has_own_blocks
+from app.kernel.text.rich.notation import Block, shift_formats
+from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.indicators.domain import KeyFigure, Question, Share, entries
-from app.reporting.indicators.domain.hiding import Margin, Origin
 from app.reporting.indicators.domain.results import Results, Trend, Turnout, compute_trend
+from app.reporting.indicators.domain.small_numbers import Margin, Origin
 from app.reporting.surveys.domain.catalogue import INDICATORS, SOURCE
 
 SUMMARY, OWN = "sammanfattning", "egna"  # the keys of chapters, beside the indicators' numbers

@@ -18,9 +18,15 @@ from app.reporting.indicators.domain.entries import (
     RESPONSES_PREFIX,
     FigureEntry,
 )
-from app.reporting.indicators.domain.hiding import Margin, Origin, find_hidden_margins, hide_unanimous, sum_margins
+from app.reporting.indicators.domain.small_numbers import (
+    Margin,
+    Origin,
+    find_hidden_margins,
+    hide_unanimous,
+    sum_margins,
+)
 from app.reporting.surveys.domain import AskedQuestion
-from app.reporting.surveys.domain.counting import Answered, Counted
+from app.reporting.surveys.domain.counts import Answered, Counted
 
 _MARGIN_POINTS = 2
 

@@ -19,7 +19,7 @@ from app.reporting.surveys import domain, forms, queries, services
 from app.reporting.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState
 from app.reporting.surveys.domain.wording import LANGUAGES, list_page_texts, list_question_texts
 from app.reporting.surveys.models import Survey
-from app.reporting.surveys.services import designing
+from app.reporting.surveys.services import questionnaire
 
 pages = Blueprint("surveys", __name__, url_prefix="/enkater")
 SURVEY_PATH = "/<int:year>/<int:survey_id>"
@@ -96,7 +96,7 @@ def new() -> ViewResponse:
         else:
             national = form.start.data == "national"
             created = form.run_for_result(
-                designing.create_standard_survey, actor=require_actor(), national=national, **title_and_year
+                questionnaire.create_standard_survey, actor=require_actor(), national=national, **title_and_year
             )
     return (
         redirect_with_message("Utkastet är skapat.", created) if created else form.render("reporting/surveys/new.html")

@@ -20,11 +20,13 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_xlsx
-from app.kernel.text import json_notation, table_writer
+from app.kernel.text import json_notation
+from app.kernel.text.spreadsheets import table_writer
 from app.reporting.surveys import documents, domain, forms, queries, routes, services
-from app.reporting.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, counting, wording
-from app.reporting.surveys.routes.answering import build_questionnaire_context
-from app.reporting.surveys.services import answering
+from app.reporting.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, wording
+from app.reporting.surveys.domain import counts as count_rules
+from app.reporting.surveys.routes.respondent_pages import build_questionnaire_context
+from app.reporting.surveys.services import answers
 
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
@@ -91,7 +93,7 @@ def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
         target=answer_url,
         picture=segno.make(answer_url, error="m").svg_data_uri(scale=10, light="#fff"),
         overdue=domain.is_overdue(survey.last_day, clock.today()),
-        sheets_in=counting.count_forms,
+        sheets_in=count_rules.count_forms,
         public_label=_format_public_label(invitation, context["translate"]),
         **context,
     )
@@ -113,7 +115,7 @@ def leave_out_link(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Keep a link's answers out of the results, or count them again."""
     link, is_left_out = (_get_link_or_404(year, survey_id, link_id), request.form.get("left_out") == "yes")
     with db.transaction() as session:
-        answering.leave_out_link(session, actor=require_actor(), link=link, is_left_out=is_left_out)
+        answers.leave_out_link(session, actor=require_actor(), link=link, is_left_out=is_left_out)
     message = "Svaren är uteslutna ur resultatet." if is_left_out else "Svaren räknas igen."
     return routes.redirect_with_message(message, link.survey, "link", link_id=link_id)
 
@@ -173,7 +175,7 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
     )
     pasted, message = form.apply_pasted(), ""
     if stored_bundle and request.form.get("do") == "remove":
-        if form.run_service(answering.remove_bundle, actor=actor, bundle=stored_bundle):
+        if form.run_service(answers.remove_bundle, actor=actor, bundle=stored_bundle):
             message = f"Sammanställning {number} är borttagen."
     elif not pasted and form.validate_on_submit() and form.adds_up():
         message = _save_bundle(form, invitation, stored_bundle)
@@ -192,15 +194,15 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
 def _save_bundle(form: forms.BundleForm, invitation: SurveyInvitation, stored_bundle: SurveyBundle | None) -> str:
     """Save the form's counts and return a success message, or "" if they were rejected."""
     counts, actor = form.counts, require_actor()
-    form_count = counting.count_forms(counts)
+    form_count = count_rules.count_forms(counts)
     if stored_bundle:
         form.run_service(
-            answering.correct_bundle, actor=actor, bundle=stored_bundle, counts=counts, version=form.expected_version
+            answers.correct_bundle, actor=actor, bundle=stored_bundle, counts=counts, version=form.expected_version
         )
         message = f"Sammanställning {stored_bundle.number} är rättad."
     else:
         ticket = form.ticket.data or ""
-        created = form.run_for_result(answering.add_bundle, actor=actor, link=invitation, counts=counts, ticket=ticket)
+        created = form.run_for_result(answers.add_bundle, actor=actor, link=invitation, counts=counts, ticket=ticket)
         message = "Blanketten är räknad." if form_count == 1 else "Sammanställningen var redan sparad."
         if created:
             message = f"Sammanställning {created.number} med {form_count} blanketter är sparad. Märk den med numret."

@@ -8,8 +8,8 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.kernel.text.swedish import join_words
 from app.reporting.surveys import domain, forms, queries, routes
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState, catalogue, wording
-from app.reporting.surveys.routes import answering
-from app.reporting.surveys.services import designing
+from app.reporting.surveys.routes import respondent_pages
+from app.reporting.surveys.services import questionnaire
 
 _GROUP_PATH = f"{routes.SURVEY_PATH}/grupp/<key>"
 _NEW = "ny"
@@ -39,7 +39,9 @@ def preview(year: int, survey_id: int, key: str) -> ViewResponse:
     """Preview a group's survey form, without a way to submit it."""
     survey = routes.get_survey_or_404(year, survey_id)
     db.or_404(survey.groups.get(key))
-    context = answering.build_questionnaire_context(survey, queries.load_questionnaire(db.session(), survey_id, key))
+    context = respondent_pages.build_questionnaire_context(
+        survey, queries.load_questionnaire(db.session(), survey_id, key)
+    )
     return render_template("reporting/surveys/answer.html", survey=survey, preview=True, **context)
 
 
@@ -51,11 +53,11 @@ def edit_group(year: int, survey_id: int, key: str) -> ViewResponse:
     current_group = Group("", "") if key == _NEW else db.or_404(survey.groups.get(key))
     form, actor = forms.GroupForm(obj=current_group), require_actor()
     if request.form.get("do") == "remove":
-        if form.run_service(designing.remove_group, actor=actor, survey=survey, key=key):
+        if form.run_service(questionnaire.remove_group, actor=actor, survey=survey, key=key):
             return routes.redirect_with_message("Gruppen är borttagen.", survey)
     elif form.validate_on_submit():
         entered = Group(current_group.key, form.name.data or "", form.asks_gender.data)
-        if saved := form.run_for_result(designing.save_group, actor=actor, survey=survey, group=entered):
+        if saved := form.run_for_result(questionnaire.save_group, actor=actor, survey=survey, group=entered):
             return routes.redirect_with_message("Gruppen är sparad.", survey, "group", key=saved.key)
     return form.render("reporting/surveys/edit_group.html", survey=survey, group=current_group)
 
@@ -73,7 +75,7 @@ def order(year: int, survey_id: int, key: str) -> ViewResponse:
     else:
         keys = request.form.get("order", "").split(",")
     with db.transaction() as session:
-        designing.order_questions(session, actor=require_actor(), survey=survey, keys=keys)
+        questionnaire.order_questions(session, actor=require_actor(), survey=survey, keys=keys)
     return redirect_to("surveys.group", year=year, survey_id=survey_id, key=key)
 
 
@@ -93,13 +95,13 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
     )
     actor, action = require_actor(), request.form.get("do")
     if action == "remove":
-        if form.run_service(designing.remove_question, actor=actor, survey=survey, key=name):
+        if form.run_service(questionnaire.remove_question, actor=actor, survey=survey, key=name):
             return routes.redirect_with_message("Frågan är borttagen.", survey, "group", key=key)
     elif action == "national" or form.validate_on_submit():
         restores = action == "national"
         updated = db.or_404(national.get(name)) if restores else form.question(current)
         if form.run_service(
-            designing.save_question,
+            questionnaire.save_question,
             actor=actor,
             survey=survey,
             question=updated,
@@ -141,7 +143,7 @@ def language(year: int, survey_id: int) -> ViewResponse:
     translations = survey.translations.get(chosen_language.code, {})
     form = forms.build_translation_form(seen_texts, translations, survey.version_id)
     if form.validate_on_submit() and form.run_service(
-        designing.save_translations,
+        questionnaire.save_translations,
         actor=require_actor(),
         survey=survey,
         language=chosen_language,

@@ -13,9 +13,9 @@ from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log, editing
+from app.kernel.database import audit_log, edit_conflicts
 from app.reporting.surveys import domain, queries
-from app.reporting.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counting
+from app.reporting.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counts
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 record_audit = audit_log.Recorder("survey")
@@ -102,7 +102,7 @@ def update_details(
         raise DomainError("survey.twice", field="title")
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
     labels = {"title": "Namn", "intro": "Inledning"}
-    if changes := editing.save(session, survey, values, version=version, labels=labels):
+    if changes := edit_conflicts.save(session, survey, values, version=version, labels=labels):
         record_audit(session, actor, survey, "described", f"ändrade uppgifterna om {title}", **changes)
 
 
@@ -156,7 +156,7 @@ def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -
 def _initialize_counts(link: SurveyInvitation) -> None:
     """Store all counts as zeros before anybody answers (rule ANON)."""
     questions = domain.filter_group_questions(link.group, link.survey.questions)
-    link.counts = counting.build_zero_counts(link.survey.groups[link.group], questions)
+    link.counts = counts.build_zero_counts(link.survey.groups[link.group], questions)
 
 
 def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:

@@ -11,7 +11,7 @@ from app.kernel.core.actor import is_auditor, is_board, is_office, is_signed_in,
 from app.kernel.core.days import date_slug
 from app.kernel.core.money import NBSP
 from app.kernel.core.todo import Task
-from app.kernel.text import link_acts
+from app.kernel.text import link_audit_text
 
 _WHOLE, _BEGINNING = 8, 5  # Up to 8 similar tasks are all shown; of more, only 5
 _NUMBER_PATTERN = re.compile(r"\d+")
@@ -32,7 +32,7 @@ class Activity:
     @property
     def text(self) -> str:
         """Who did what, as one sentence."""
-        return " ".join(link_acts.shorten(self.who, self.sentence)).strip()
+        return " ".join(link_audit_text.shorten(self.who, self.sentence)).strip()
 
 
 def deduplicate_activities(rows: Iterable[Activity], *, limit: int) -> list[Activity]:

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from app.kernel.text.lemmas import WordToken, find_inside, list_inner_forms, tokenize
+from app.kernel.text.search_keys import WordToken, find_inside, list_inner_forms, tokenize
 from app.site.handbook.domain.chapters import Section
 from app.site.search.domain import Span, TextPiece, build_excerpt
 

@@ -15,7 +15,7 @@ from app.funding.initiatives import queries as initiatives
 from app.kernel.database import secrecy
 from app.kernel.mail.attachments import list_checksums
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.queries.withdrawn import select_withdrawn_file_ids
+from app.meetings.agenda.queries.annexes.annex_withdrawal import select_withdrawn_file_ids
 from app.site.messages.domain import Audience
 from app.site.messages.models import OfficeMessage
 

@@ -16,10 +16,10 @@ from app.documents.secrecy.queries import find_approval
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.mail.outbox import to_attachment
-from app.kernel.mail.templating import queue_rendered, render_email
+from app.kernel.mail.templates import queue_rendered, render_email
 from app.site.messages import domain, queries
 from app.site.messages.models import OfficeMessage
-from app.site.messages.services import enclosing
+from app.site.messages.services import attachments as attachment_services
 
 if TYPE_CHECKING:
     from app.association.register.models import Record
@@ -59,7 +59,7 @@ def send_message(
         text=text,
         answered_file_id=audience.answered.file_id if audience.answered else None,
     )
-    enclosed = enclosing.choose_case_files(session, audience.case_id, enclosures)
+    enclosed = attachment_services.choose_case_files(session, audience.case_id, enclosures)
     checksums = {file.sha256 for file in enclosed} | {
         hashlib.sha256(content).hexdigest() for _, content in enclosures.uploads
     }
@@ -78,7 +78,7 @@ def send_message(
     outgoing.require_no_secret_case(session, [message], field="text")
     enclosed += store_uploads(session, actor, enclosures.uploads, title="Bilaga till e-post")
     attachments = [to_attachment(file) for file in enclosed]
-    findings = enclosing.screen_message(session, actor, message, enclosed, enclosures, addresses)
+    findings = attachment_services.screen_message(session, actor, message, enclosed, enclosures, addresses)
     message.approval_ids = list_approval_ids(session, findings)
     approval = find_approval(session, findings)
     greeting, rest = domain.split_greeting(text)

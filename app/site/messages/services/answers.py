@@ -12,7 +12,7 @@ from app.association.saved_mail.queries import load_office
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.text import emails, parsing
-from app.kernel.text.emails import quoting
+from app.kernel.text.emails import quotations
 from app.site.messages import domain
 from app.site.messages.domain import Addressee, Audience, Group
 from app.site.messages.services.audiences import load_for_case
@@ -59,7 +59,7 @@ def load_for_answer(
         label = "Avsändarens svarsadress" if letter.reply_to else "Avsändaren"
         likely = build_group(label, letter.reply_to or [letter.sender], is_ticked=is_direction_certain)
 
-    inner_senders = [message.sender for message in (quoting.read_quoted(letter), *letter.forwarded) if message]
+    inner_senders = [message.sender for message in (quotations.read_quoted(letter), *letter.forwarded) if message]
     others = [address for address in (*inner_senders, letter.sender, *outsiders) if not office.has(address)]
     groups = [likely, build_group("Övriga i meddelandet", others, is_ticked=False)]
     if barred_by := barred.get(typed_address):

@@ -22,8 +22,8 @@ from app.funding.preparation import queries as preparation
 from app.funding.reports.queries import list_initiative_recipients
 from app.kernel.core import clock
 from app.meetings.agenda import queries as agenda
-from app.meetings.agenda.queries.meetings import find_meeting_of_case
-from app.meetings.agenda.queries.sending import load_convened
+from app.meetings.agenda.queries.meeting.meetings import find_meeting_of_case
+from app.meetings.agenda.queries.summons.deliveries import load_convened
 from app.site.messages.domain import Addressee, Audience, Group
 from app.site.messages.queries import recusals
 

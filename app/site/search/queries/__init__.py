@@ -20,8 +20,8 @@ from app.funding.initiatives.queries.names import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
-from app.kernel.text.lemmas import MIN_PART_LENGTH, WordToken, list_inner_forms
+from app.kernel.database.prepared_statements import Statement, prepared
+from app.kernel.text.search_keys import MIN_PART_LENGTH, WordToken, list_inner_forms
 from app.site.search.domain import (
     DATED_KINDS,
     NAMED_KINDS,

@@ -12,13 +12,13 @@ from app.association.register.domain import READ_REGISTER
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
-from app.meetings.agenda.queries.agenda import list_annexes
-from app.meetings.agenda.queries.sent import load_papers
-from app.meetings.agenda.queries.withdrawn import filter_readable
+from app.meetings.agenda.queries.annexes.annex_withdrawal import filter_readable
+from app.meetings.agenda.queries.items.agenda import list_annexes
+from app.meetings.agenda.queries.summons.sent_papers import load_papers
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.legacy_minutes.policies import READ_EARLIER
 from app.site.search.domain import Holder, SearchDocument

@@ -14,8 +14,8 @@ from app.documents.file_text.domain.uploads import MAX_PASSAGES, Passage, Scanne
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.database.prepared_statements import Statement, prepared
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.meetings.agenda.models import Annex
 from app.site.search.domain import FileState
 from app.site.search.models import SearchFile, SearchPassage

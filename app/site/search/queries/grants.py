@@ -11,7 +11,7 @@ from app.funding.applications.queries import build_visibility_filter
 from app.funding.initiatives.models import Initiative
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
-from app.kernel.database.prepared import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, prepared
 from app.site.search.domain import HitKey, Kind
 from app.site.search.queries.readable import build_initiative_condition
 from app.site.search.queries.terms import build_parameter, select_keys

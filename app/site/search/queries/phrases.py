@@ -7,7 +7,7 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.documents.files.models import FileVersion
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.site.search.domain import Kind, find_phrase
 from app.site.search.models import SearchPassage
 from app.site.search.queries import sources

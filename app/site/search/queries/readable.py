@@ -57,7 +57,7 @@ from app.kernel.database import secrecy
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
-from app.meetings.agenda.queries.withdrawn import is_withdrawn
+from app.meetings.agenda.queries.annexes.annex_withdrawal import is_withdrawn
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 from app.meetings.legacy_minutes.policies import READ_EARLIER
@@ -153,7 +153,7 @@ def _select_unless_secret(key: InstrumentedAttribute[int], actor: Actor) -> Ids:
 def _map_readable_agendas(actor: Actor, agenda: ColumnElement[bool], readable_meeting_ids: Ids) -> dict[Kind, Ids]:
     """Select the agenda items as written or the agendas as sent, whichever the actor reads.
 
-    This mirrors ``agenda.queries.sent.load_papers``. An item that has become a readable § is found
+    This mirrors ``agenda.queries.summons.sent_papers.load_papers``. An item that has become a readable § is found
     there instead.
     """
     unsent = and_(Meeting.state.in_(UNSENT), Meeting.calendar_sequence == 0)

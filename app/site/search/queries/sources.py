@@ -22,7 +22,7 @@ from app.decisions.own_duties.models import OwnDuty
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
 from app.documents.files.models import FileVersion
-from app.funding.applications.domain.differences import format_answers
+from app.funding.applications.domain.answer_diff import format_answers
 from app.funding.applications.models import Application, Call, GroupMeeting, Submission
 from app.funding.initiatives.domain import OwnAnswers
 from app.funding.initiatives.models import Initiative

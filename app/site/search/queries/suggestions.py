@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.kernel.text.lemmas import MAX_TOKEN_LENGTH, WordToken, tokenize
+from app.kernel.text.search_keys import MAX_TOKEN_LENGTH, WordToken, tokenize
 from app.site.search import queries
 from app.site.search.domain import Kind, join_divided_words, tokenize_query
 from app.site.search.models import SearchEntry, SearchFileWord, SearchTerm, SearchWord

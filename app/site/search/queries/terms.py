@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import JSON, CompoundSelect, Integer, Select, cast, func, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
-from app.kernel.text.lemmas import WordToken, find_inside, list_inner_forms
+from app.kernel.text.search_keys import WordToken, find_inside, list_inner_forms
 from app.site.search.domain import Kind
 from app.site.search.models import SearchEntry, SearchFileWord, SearchTerm
 

@@ -15,8 +15,8 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.database import db, write_lock
 from app.kernel.database.db import Base
-from app.kernel.database.prepared import Statement, execute, prepared
-from app.kernel.text import lemmas
+from app.kernel.database.prepared_statements import Statement, execute, prepared
+from app.kernel.text import search_keys
 from app.site.search import queries
 from app.site.search.domain import Kind, SearchDocument, Weight
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
@@ -78,7 +78,7 @@ def compute_word_weights(document: SearchDocument) -> dict[str, int]:
     texts = ((document.text, Weight.TEXT), (document.note, Weight.TEXT), (document.heading, Weight.HEADING))
     day = document.day.isoformat() if document.day else ""
     for text, weight in (*texts, (day, Weight.TEXT), (document.name, Weight.NAME)):
-        tokens = _tokenize_line(text) if len(text) <= _LINE else tuple(lemmas.tokenize(text))
+        tokens = _tokenize_line(text) if len(text) <= _LINE else tuple(search_keys.tokenize(text))
         # "2017/12" is all of a case's number, and a part of that of its records.
         penalty = min(len(tokens) - 1, 2) if weight is Weight.NAME else 0
         for token in tokens:
@@ -90,9 +90,9 @@ def compute_word_weights(document: SearchDocument) -> dict[str, int]:
 
 
 @lru_cache(maxsize=1024)
-def _tokenize_line(text: str) -> tuple[lemmas.WordToken, ...]:
+def _tokenize_line(text: str) -> tuple[search_keys.WordToken, ...]:
     """Tokenize a short text, cached since dates, senders and headings recur in imports."""
-    return tuple(lemmas.tokenize(text))
+    return tuple(search_keys.tokenize(text))
 
 
 def _write_word_changes(session: Session, words_by_entry: dict[int, dict[str, int]]) -> None:

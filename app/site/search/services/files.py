@@ -13,8 +13,8 @@ from app.kernel.database import db
 from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState
-from app.kernel.text.removal import count_shared_start
-from app.kernel.text.sensitive import mask_personal_numbers
+from app.kernel.text.removed_text import count_shared_start
+from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.site.search.domain import Kind, SearchDocument, join_divided_words, split_passages
 from app.site.search.models import SearchEntry, SearchFile, SearchFileWord, SearchPassage
 from app.site.search.queries import files as queries

@@ -6,7 +6,7 @@ from sqlalchemy import delete, exists, func, insert, select, union
 from sqlalchemy.orm import Session
 
 from app.kernel.database import db
-from app.kernel.text.lemmas import MAX_TOKEN_LENGTH
+from app.kernel.text.search_keys import MAX_TOKEN_LENGTH
 from app.site.search.models import SearchFileWord, SearchTerm, SearchWord
 from app.site.search.queries.terms import build_parameter, select_keys
 

@@ -12,7 +12,7 @@ from app.association.accounts.queries import LoginState
 from app.association.accounts.routes.bindings import list_comparison_tasks
 from app.association.accounts.services import entry_links, factors, identities, strong
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries.by_link import list_person_ids_with_login
+from app.meetings.agenda.queries.summons.personal_links import list_person_ids_with_login
 from tests.factories.people import PASSWORD, create_login, create_person
 from tests.support.oidc_provider import bind, complete_callback, configured
 from tests.support.second_factor import code_for

@@ -15,12 +15,12 @@ from app.funding.applying.queries import get_submission
 from app.funding.applying.services.completions import request_completion, withdraw_request
 from app.kernel.core import clock as time
 from app.kernel.mail.outbox import get_status
-from app.meetings.agenda.queries.replies import find_reply
-from app.meetings.agenda.services.resending import list_unreached
+from app.meetings.agenda.queries.summons.replies import find_reply
+from app.meetings.agenda.services.summons.resend_summons import list_unreached
 from tests.factories import meetings, saved_mail
 from tests.factories.applications import create_application
 from tests.factories.inbox import create_inbox_message
-from tests.integration.association.inbox.test_fetching import fetch
+from tests.integration.association.inbox.test_fetch_job import fetch
 from tests.integration.association.inbox.test_pages import INBOX, list_records
 from tests.support.emails import build_eml
 from tests.support.post import build_answer, build_bounce, build_calendar_mail

@@ -6,7 +6,7 @@ import pytest
 
 from app.config import ROOT, Settings
 from app.kernel.core.settings import settings
-from tests.integration.association.inbox.test_fetching import deliver, fetch
+from tests.integration.association.inbox.test_fetch_job import deliver, fetch
 from tests.integration.kernel.mail import test_mail_login
 from tests.integration.kernel.mail.test_outbox import queue_email
 from tests.support import smtp, tokens

@@ -8,7 +8,7 @@ from sqlalchemy import func, select
 from app.association.inbox import services
 from app.association.inbox.models import InboxMessage, TakenMessage
 from app.association.inbox.routes import list_post_tasks
-from app.association.inbox.services import checking, fetching
+from app.association.inbox.services import fetch_job, health_check
 from app.association.register.models import Record
 from app.config import ImapSettings
 from app.documents.files import services as files
@@ -49,7 +49,7 @@ def test_without_a_mailbox_there_is_no_list_task_or_check(office, director, db_s
     assert office.get(INBOX).status_code == 404
     assert list_post_tasks(db_session, director, time.today()) == []
     db_session.commit()
-    assert (list(checking.check_mailbox()), fetching.fetch_post()) == ([], False)
+    assert (list(health_check.check_mailbox()), fetch_job.fetch_post()) == ([], False)
 
 
 @pytest.mark.sqlite_only
@@ -76,7 +76,7 @@ def test_messages_that_wait_when_the_mailbox_is_removed_are_warned_of(office, db
 
     assert list_subjects(office.get(INBOX)) == ["Kvar"]
     db_session.commit()
-    assert [result.state for result in checking.check_mailbox()] == [HealthState.WARNING]
+    assert [result.state for result in health_check.check_mailbox()] == [HealthState.WARNING]
 
 
 @pytest.mark.both_databases

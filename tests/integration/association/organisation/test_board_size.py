@@ -13,7 +13,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services.board_size import confirm_board_seats
-from app.association.organisation.services.stepping_in import propose_substitute, step_in
+from app.association.organisation.services.seat_takeover import propose_substitute, step_in
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories.people import create_person, create_seat

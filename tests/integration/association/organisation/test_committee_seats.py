@@ -15,7 +15,7 @@ from app.funding.payments.domain import APPROVE_REQUEST, READ_EVIDENCE
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
-from app.meetings.agenda.queries.invited import find_convener
+from app.meetings.agenda.queries.summons.guests import find_convener
 from app.reporting.annual_report.domain import SIGN_DOCUMENT
 from tests.factories import cycle, meetings
 from tests.factories.people import create_body, create_person, create_seat

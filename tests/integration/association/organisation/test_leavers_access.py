@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain.leaving import Outcome
+from app.association.organisation.domain.departures import Outcome
 from app.funding.applications import notifications
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.services import ensure_applicant_seat

@@ -7,12 +7,12 @@ import pytest
 from app.association.accounts.services import close_user
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries
-from app.association.organisation.services import duties, leaving
+from app.association.organisation.services import departures, duties
 from app.association.reminders import services as reminders
 from app.funding.applications import notifications
 from app.kernel.core import clock as kernel_clock
-from app.kernel.mail.templating import render_email
-from app.meetings.agenda.services.reminders import set_reminder
+from app.kernel.mail.templates import render_email
+from app.meetings.agenda.services.summons.reminders import set_reminder
 from app.meetings.calendar.services import create_feed_token
 from tests.factories import meetings
 from tests.factories.applications import create_application
@@ -25,8 +25,10 @@ def send_away(request, db_session, director):
         if request.param == "closed":
             close_user(db_session, actor=director, person_id=user.person_id)
         else:
-            choices = leaving.Choices({seat.id for seat in seat_queries.list_person_seats(db_session, user.person_id)})
-            leaving.record_departure(
+            choices = departures.Choices(
+                {seat.id for seat in seat_queries.list_person_seats(db_session, user.person_id)}
+            )
+            departures.record_departure(
                 db_session, actor=director, person_id=user.person_id, last_day=date(2017, 2, 14), choices=choices
             )
         db_session.flush()

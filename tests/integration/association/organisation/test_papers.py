@@ -11,8 +11,8 @@ from app.association.organisation.queries import get_association
 from app.documents.files import services as file_services
 from app.documents.kinds import PROTOKOLL
 from app.documents.pdf import libreoffice, to_archival_pdf
-from app.meetings.agenda.services.summoning import render_summons
-from app.meetings.minutes.services.freezing import render_minutes
+from app.meetings.agenda.services.summons.send_summons import render_summons
+from app.meetings.minutes.services.locking.minutes_lock import render_minutes
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
 from tests.support import letterheads as made

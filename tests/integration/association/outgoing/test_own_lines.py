@@ -10,8 +10,8 @@ from app.association.register.models import Record
 from app.association.register.services.marks import mark_case
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
-from app.meetings.agenda.queries.sent import find_sent_papers
-from app.meetings.agenda.services import resending
+from app.meetings.agenda.queries.summons.sent_papers import find_sent_papers
+from app.meetings.agenda.services.summons import resend_summons
 from tests.factories import board, meetings, people
 from tests.factories.applications import create_application
 from tests.integration.records.erasure.test_texts import MARKED, erase_and_assert_no_trace
@@ -92,7 +92,7 @@ def test_a_summons_to_a_corrected_address_has_the_lines_and_they_are_no_annex(db
     meetings.send_summons(db_session, world, meeting, own_lines=MARKED)
     world.chair.person.email = "bo@annan.example"
 
-    resending.resend_summons(db_session, actor=director, meeting=meeting, link="")
+    resend_summons.resend_summons(db_session, actor=director, meeting=meeting, link="")
 
     assert (outbox()[-1].recipient, MARKED in outbox()[-1].body) == ("bo@annan.example", True)
     assert find_sent_papers(db_session, meeting).annexes == ()

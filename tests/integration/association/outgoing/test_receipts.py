@@ -7,7 +7,7 @@ from app.association.outgoing.queries import list_receipts, list_telling_receipt
 from app.kernel.mail.outbox import mark_refused, mark_sent
 from app.kernel.mail.statuses import UNCERTAIN_NOTE
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.factories import meetings
 from tests.integration.kernel.mail.test_outbox import queue_email
 

@@ -14,17 +14,17 @@ from app.documents.files import services as files
 from app.funding.applications.notifications import screen_attachment
 from app.kernel.core.errors import DomainError
 from app.kernel.mail import review
-from app.meetings.agenda.services import change_notices
-from app.meetings.minutes.services import freezing
+from app.meetings.agenda.services.meeting import change_notices
+from app.meetings.minutes.services.locking import minutes_lock
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome, Upload
-from app.records.record_requests.services import answering
-from app.reporting.annual_report.services import sending, writing
+from app.records.record_requests.services import answers
+from app.reporting.annual_report.services import dispatch, drafts
 from tests.factories import cycle, meetings, office_files, saved_mail
 from tests.factories import year_documents as years
 from tests.factories.applications import create_application
 from tests.integration.documents.secret_text.test_copies import SECRET, Desk
-from tests.integration.meetings.agenda.test_replying import edit_meeting
+from tests.integration.meetings.agenda.test_replies import edit_meeting
 from tests.integration.site.search.test_files import run_worker
 from tests.support.emails import build_eml
 
@@ -77,12 +77,12 @@ def test_an_answer_holds_for_the_same_words_about_the_same_row(db_session, world
 def test_the_reason_for_unlocking_is_checked_only_if_somebody_has_signed(db_session, world, text):
     meeting, _version = cycle.create_frozen_minutes(db_session, world)
     desk = mark_secret(db_session, world)
-    desk.run(freezing.unlock_minutes, meeting=meeting, reason=text)
-    version = desk.run(freezing.freeze_minutes, meeting=meeting)
+    desk.run(minutes_lock.unlock_minutes, meeting=meeting, reason=text)
+    version = desk.run(minutes_lock.freeze_minutes, meeting=meeting)
     cycle.sign(db_session, meeting, version, world.chair)
 
     with pytest.raises(DomainError, match=REFUSALS[text]):
-        desk.run(freezing.unlock_minutes, meeting=meeting, reason=text)
+        desk.run(minutes_lock.unlock_minutes, meeting=meeting, reason=text)
 
 
 @pytest.mark.parametrize("text", REFUSALS)
@@ -104,13 +104,13 @@ def test_a_meetings_details_are_checked_in_the_summons_and_in_a_notice_of_change
 def test_an_annual_reports_cover_note_and_the_reason_for_correcting_it_are_checked(db_session, world, text):
     document = years.create_signed_report(db_session, world)
     desk = mark_secret(db_session, world)
-    values = {"document_id": document.id, "recipients": [sending.Recipient("Revisorn", "revisor@example.org")]}
+    values = {"document_id": document.id, "recipients": [dispatch.Recipient("Revisorn", "revisor@example.org")]}
 
     with pytest.raises(DomainError, match=REFUSALS[text]):
-        desk.run(sending.send_document, message=text, **values)
-    desk.run(sending.send_document, **values)
+        desk.run(dispatch.send_document, message=text, **values)
+    desk.run(dispatch.send_document, **values)
     with pytest.raises(DomainError, match=REFUSALS[text]):
-        desk.run(writing.begin_correction, document_id=document.id, reason=text)
+        desk.run(drafts.begin_correction, document_id=document.id, reason=text)
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -120,11 +120,11 @@ def test_the_name_of_an_audit_report_needs_a_reason(office, db_session, world, o
     form = {"auditor": "Staten", "day": "2017-02-15", "file": (BytesIO(office_files.pdf("Tillstyrker")), f"{name}.pdf")}
     office.post("/aret/2016/arsredovisning/revisionsberattelse", data=form)
     db_session.expire_all()
-    values = {"document_id": document.id, "recipients": [sending.Recipient("Revisorn", "revisor@example.org")]}
+    values = {"document_id": document.id, "recipients": [dispatch.Recipient("Revisorn", "revisor@example.org")]}
 
     with pytest.raises(DomainError, match="audit_not_sendable"):
-        desk.run(sending.send_document, **values)
-    desk.run(sending.send_document, release_reason="Prövat.", **values)
+        desk.run(dispatch.send_document, **values)
+    desk.run(dispatch.send_document, release_reason="Prövat.", **values)
 
     assert outbox()[-1].attachments[-1]["filename"] == f"{name}.pdf"
 
@@ -138,12 +138,10 @@ def test_the_name_of_a_released_file_needs_a_reason(db_session, world, name):
     request = desk.run(requests.receive_request, received_on=date(2016, 11, 1), subject="Brevet")
     answer = Answer(Outcome.GIVEN, Delivery.EMAIL, "press@tidningen.example", frozenset())
 
-    (finding,) = answering.list_findings(db_session, record)
+    (finding,) = answers.list_findings(db_session, record)
     with pytest.raises(DomainError, match=r"record_request\.unapproved"):
-        desk.run(
-            answering.answer_request, request_id=request.id, answer=answer, uploads=[Upload(f"{name}.pdf", content)]
-        )
-    desk.run(answering.answer_request, request_id=request.id, answer=answer, uploads=[Upload("Brev.pdf", content)])
+        desk.run(answers.answer_request, request_id=request.id, answer=answer, uploads=[Upload(f"{name}.pdf", content)])
+    desk.run(answers.answer_request, request_id=request.id, answer=answer, uploads=[Upload("Brev.pdf", content)])
 
     assert finding.where == f"Handling {record.number}, namnet"
     assert request.outcome is Outcome.GIVEN

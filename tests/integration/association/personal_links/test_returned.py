@@ -14,8 +14,8 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.personal_links.models import UncheckedPost
 from app.association.personal_links.queries import LinkStatus, get_link_status
-from app.association.personal_links.services import checking, replace_returned_links
-from app.association.personal_links.services.renewing import renew_links
+from app.association.personal_links.services import replace_returned_links, revocation
+from app.association.personal_links.services.renewal import renew_links
 from app.association.register.services import cases as register_cases
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
@@ -23,15 +23,15 @@ from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.storage import StorageUnavailableError, get_storage, path_for
 from app.meetings.agenda.domain import ReplyAnswer
-from app.meetings.agenda.queries.replies import get_reply
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.queries.summons.replies import get_reply
+from app.meetings.agenda.services.items import agenda
 from tests.factories import meetings as make
 from tests.integration.kernel.ops.test_s3 import use_bucket
 from tests.support import s3
 from tests.support.emails import build_eml
 from tests.support.races import overtaken
 from tests.support.returned_links import SEND, STOPPED, assert_replaced, find_path, quote_in_reply
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 LISBET = "lisbet@post.example"
 PASSWORD = dict.fromkeys(("password", "again"), "fyra ord om hösten")
@@ -177,7 +177,7 @@ def test_a_printout_in_an_ordinary_record_stops_its_link(db_session, director, o
     values = office.get(url).form("") | {"content": "Svar", "counterpart": "Lisbet", "direction": "in"}
     assert office.post(url, data=values | upload).status_code == 303
 
-    while checking.check_next_file():  # on a busy machine the request leaves it
+    while revocation.check_next_file():  # on a busy machine the request leaves it
         pass
 
     assert new_client().get(invitation).status_code == 410
@@ -192,27 +192,27 @@ def test_the_worker_takes_a_large_file_and_waits_for_one_that_is_missing(
         names = {"kind": "bilaga", "title": "Svar", "filename": "svar.txt", "media_type": "text/plain"}
         version = files.store(db_session, actor=None, content=content, **names)
     path_for(app.extensions["settings"].storage_dir, version.sha256).unlink()
-    assert [checking.check_next_file(), checking.check_next_file()] == [True, False]
+    assert [revocation.check_next_file(), revocation.check_next_file()] == [True, False]
     assert new_client().get(invitation).status_code == 200
 
     get_storage().put(content)
     clock.move(minutes=6)
     db_session.commit()
 
-    assert [checking.check_next_file(), checking.check_next_file()] == [True, False]
+    assert [revocation.check_next_file(), revocation.check_next_file()] == [True, False]
     assert new_client().get(invitation).status_code == 410
     assert db_session.scalars(select(UncheckedPost)).all() == []
 
 
 def test_what_there_is_no_time_for_is_left_to_the_worker(db_session, new_client, monkeypatch, invitation):
-    monkeypatch.setattr(checking, "_SECONDS_FOR_A_MESSAGE", -1)
+    monkeypatch.setattr(revocation, "_SECONDS_FOR_A_MESSAGE", -1)
     message = build_eml(invitation)
     get_storage().put(message)
     replace_returned_links(db_session, message, actor=None)
     assert new_client().get(invitation).status_code == 200
     db_session.commit()
 
-    assert checking.check_next_file()
+    assert revocation.check_next_file()
     assert new_client().get(invitation).status_code == 410
 
 
@@ -233,19 +233,19 @@ def test_a_file_that_has_ended_the_worker_three_times_is_logged_and_holds_up_no_
     abandoned = store_old_post(db_session, KEY, attempts=3)
     store_old_post(db_session, OTHER_KEY, attempts=2)
 
-    checking.check_waiting_files()
+    revocation.check_waiting_files()
 
     assert get_link_status(db_session, KEY) == LinkStatus(is_returned=False, awaits_check=False)
     assert get_link_status(db_session, OTHER_KEY).is_returned
-    (warning,) = (record for record in caplog.records if record.name == checking.log.name)
+    (warning,) = (record for record in caplog.records if record.name == revocation.log.name)
     assert abandoned in warning.getMessage()
 
 
 def test_a_file_that_two_workers_find_is_looked_through_by_one(db_session, clock):
     store_old_post(db_session, KEY)
 
-    with overtaken(checking.check_next_file, at="after_transaction_end"):
-        assert not checking.check_next_file()
+    with overtaken(revocation.check_next_file, at="after_transaction_end"):
+        assert not revocation.check_next_file()
 
     assert get_link_status(db_session, KEY) == LinkStatus(is_returned=True, awaits_check=False)
 
@@ -256,9 +256,9 @@ def test_an_outage_of_the_storage_does_not_use_up_the_last_attempt(app, db_sessi
         use_bucket(app, link.config, monkeypatch)
         store_old_post(db_session, KEY, attempts=2)
         with link.cut(), pytest.raises(StorageUnavailableError):
-            checking.check_next_file()
+            revocation.check_next_file()
 
-        assert checking.check_next_file()
+        assert revocation.check_next_file()
 
     assert get_link_status(db_session, KEY).is_returned
 
@@ -274,9 +274,9 @@ def test_a_stopped_link_in_an_email_is_renewed_only_for_its_owner(db_session, ne
 
 def test_a_large_upload_is_not_searched_while_the_request_waits(monkeypatch):
     searched = []
-    monkeypatch.setattr(checking, "_LARGEST_UPLOAD_AT_ONCE", 5)
-    monkeypatch.setattr(checking, "_search", lambda content, _seconds: searched.append(content))
+    monkeypatch.setattr(revocation, "_LARGEST_UPLOAD_AT_ONCE", 5)
+    monkeypatch.setattr(revocation, "_search", lambda content, _seconds: searched.append(content))
 
-    checking.read_uploads_ahead([b"Ett stort brev", b"Litet"])
+    revocation.read_uploads_ahead([b"Ett stort brev", b"Litet"])
 
     assert searched == [b"Litet"]

@@ -20,7 +20,7 @@ from app.funding.applications.domain import ApplicationState
 from app.kernel.core.errors import DomainError
 from app.kernel.text import emails
 from app.meetings.agenda.models import Annex
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind
 from app.site.search import wiring as search

@@ -5,8 +5,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.association.inbox.services import erase_message
-from app.association.inbox.services import screening as inbox_screening
+from app.association.inbox.services import erase_message, screening_job
 from app.association.organisation.queries import get_association
 from app.association.register.domain import Confidentiality
 from app.association.register.models import Record
@@ -15,9 +14,9 @@ from app.association.register.services import marks as register_marks
 from app.documents.screening import domain
 from app.documents.screening.models import FileScan
 from app.documents.screening.queries.scanners import list_found
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.kernel.core import clock
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveKind
 from app.records.web_register import queries as web_register
 from tests.factories import saved_mail
 from tests.factories.inbox import create_inbox_message
@@ -45,7 +44,7 @@ def receive(request, db_session, office):
 
 def run_worker(session):
     session.commit()
-    while inbox_screening.screen_next_message() or scan_next_file():
+    while screening_job.screen_next_message() or scan_next_file():
         pass
 
 
@@ -169,7 +168,7 @@ def test_the_scan_goes_with_an_erased_message_and_stays_with_a_registered_one(db
 
 def test_a_message_that_keeps_ending_the_worker_is_given_up_as_unread(db_session, office):
     row = create_inbox_message(db_session, NESTED)
-    row.scan_attempts = inbox_screening.MAX_ATTEMPTS
+    row.scan_attempts = screening_job.MAX_ATTEMPTS
 
     run_worker(db_session)
 
@@ -207,7 +206,7 @@ def test_no_scan_is_kept_of_a_message_that_is_erased_as_the_worker_picks_it(db_s
         db_session.commit()
 
     with overtaken(erase, at="after_transaction_end"):
-        assert inbox_screening.screen_next_message()
+        assert screening_job.screen_next_message()
 
     assert db_session.scalars(select(FileScan)).all() == []
 

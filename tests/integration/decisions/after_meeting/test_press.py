@@ -39,7 +39,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.models import Paragraph
 from app.meetings.signing.models import AttestedDocument
-from app.records.record_requests.services.answering import list_findings
+from app.records.record_requests.services.answers import list_findings
 from tests.factories import board, cycle
 from tests.factories.leaving import record_leaving
 from tests.factories.people import create_applicant, create_member_boards, create_person, create_world

@@ -13,7 +13,7 @@ from app.decisions.assignments.domain import CommissionState
 from app.decisions.assignments.models import Commission
 from app.decisions.assignments.routes import list_commission_tasks
 from app.funding.preparation.queries.summonses import list_points
-from app.funding.preparation.services import meetings as group_meetings
+from app.funding.preparation.services.group_meeting import meetings as group_meetings
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -21,10 +21,12 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing, outcomes, writing
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.factories.leaving import record_leaving
 from tests.factories.people import create_person, create_seat
@@ -145,7 +147,7 @@ def test_a_commission_of_an_earlier_release_stops_the_lock_if_its_clause_was_rew
     paragraph = scenario.session.get(Paragraph, commission.paragraph_id)
     paragraph.draft = commission.clause_key = None
     paragraph.clauses[-1].text = reworded = CLAUSE.replace("31 januari", "1 maj")
-    problems = freezing.list_freezing_problems(
+    problems = minutes_lock.list_freezing_problems(
         scenario.session, cycle.load_minutes_facts(scenario.session, scenario.meeting)
     )
     codes = [problem.code for problem in problems if problem.position == paragraph.position]
@@ -176,14 +178,14 @@ def test_a_paragraph_that_gives_a_commission_is_not_removed(scenario):
     scenario.give()
     values = {"actor": scenario.actor, "meeting": scenario.meeting}
     with pytest.raises(DomainError) as refused:
-        writing.remove_paragraph(scenario.session, paragraph_id=scenario.paragraph.id, **values)
+        paragraph_edits.remove_paragraph(scenario.session, paragraph_id=scenario.paragraph.id, **values)
     assert refused.value.code == "commission.given_here"
     other = next(
         paragraph
         for paragraph in cycle.load_minutes_facts(scenario.session, scenario.meeting).paragraphs
         if paragraph.heading.startswith("Förstudie")
     )
-    writing.remove_paragraph(scenario.session, paragraph_id=other.id, **values)
+    paragraph_edits.remove_paragraph(scenario.session, paragraph_id=other.id, **values)
 
 
 def test_report_is_recorded_once_and_queued_for_the_next_meeting(scenario, set_clock):
@@ -322,11 +324,11 @@ def test_a_report_fills_the_item_that_said_it_was_due(scenario, set_clock, world
         "actor": scenario.actor,
         "meeting": cycle.create_summoned_meeting(scenario.session, world, date(2017, 2, 24)),
     }
-    item = waiting.take_up_matter(scenario.session, waiting_id=due.id, **about)
+    item = waiting_matters.take_up_matter(scenario.session, waiting_id=due.id, **about)
     scenario.report(commission)
     _, report = list_waiting_matters(scenario.session)
 
-    assert waiting.take_up_matter(scenario.session, waiting_id=report.id, **about) is item
+    assert waiting_matters.take_up_matter(scenario.session, waiting_id=report.id, **about) is item
     assert item.background.words == report.background
 
 
@@ -337,7 +339,7 @@ def test_taking_a_report_back_leaves_the_due_matter_on_its_agenda(scenario, set_
     services.queue_due_commissions(scenario.session)
     [due] = list_waiting_matters(scenario.session)
     meeting = cycle.create_summoned_meeting(scenario.session, world, date(2017, 2, 24))
-    item = waiting.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
+    item = waiting_matters.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
     scenario.report(commission)
     assert len(list_waiting_matters(scenario.session)) == 2
 
@@ -370,7 +372,7 @@ def test_due_commission_counts_as_reported_when_its_meeting_is_attested(scenario
     services.queue_due_commissions(scenario.session)
     meeting = cycle.create_summoned_meeting(scenario.session, world, date(2017, 1, 31))
     [due] = list_waiting_matters(scenario.session)
-    waiting.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
+    waiting_matters.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
     set_clock("2017-02-01T12:00")
     scenario.meeting = cycle.hold(scenario.session, world, meeting)
     treated = next(
@@ -407,7 +409,7 @@ def test_report_is_queued_separately_when_the_due_item_is_on_an_agenda(scenario,
         ends_at=time(15),
         place="Norrsele",
     )
-    waiting.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
+    waiting_matters.take_up_matter(scenario.session, actor=scenario.actor, meeting=meeting, waiting_id=due.id)
     scenario.report(commission)
     _, report_matter = list_waiting_matters(scenario.session)
     assert due.dropped_at is None
@@ -480,7 +482,7 @@ def hold_meeting_on_waiting_matter(scenario, set_clock, day, outcome=None):
     meeting = cycle.create_summoned_meeting(scenario.session, scenario.world, day)
     [matter] = (queued for queued in list_waiting_matters(scenario.session) if queued.waits)
     arguments = {"actor": scenario.actor, "meeting": meeting}
-    item = waiting.take_up_matter(scenario.session, waiting_id=matter.id, **arguments)
+    item = waiting_matters.take_up_matter(scenario.session, waiting_id=matter.id, **arguments)
     set_clock(f"{day}T18:00")
     scenario.meeting = cycle.hold(scenario.session, scenario.world, meeting)
     if outcome:
@@ -500,7 +502,9 @@ def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_mean
     if meanwhile:
         scenario.report(commission)
         report_matter = list_waiting_matters(scenario.session)[-1]
-        waiting.drop_matter(scenario.session, actor=scenario.actor, waiting_id=report_matter.id, reason="Väntar redan")
+        waiting_matters.drop_matter(
+            scenario.session, actor=scenario.actor, waiting_id=report_matter.id, reason="Väntar redan"
+        )
 
     hold_meeting_on_waiting_matter(scenario, set_clock, date(2017, 2, 24))
 

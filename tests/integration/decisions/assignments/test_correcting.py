@@ -10,8 +10,8 @@ from app.decisions.assignments.models import Commission
 from app.kernel.core import clock as kernel_clock
 from app.kernel.database import audit_log
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services import agenda, waiting
-from app.meetings.minutes.services import freezing
+from app.meetings.agenda.services.items import agenda, waiting_matters
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import PASSWORD, create_person
@@ -83,9 +83,9 @@ def test_a_name_follows_the_register_until_the_lock_and_after_unlocking(db_sessi
         return [clause.split(" att ")[0].removeprefix("uppdra till ") for clause in list_clauses(db_session, meeting)]
 
     assert rename("Ahlmarc") == ["Lena Ahlmarc", "processledaren"]
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     assert rename("Ahlmark") == ["Lena Ahlmarc", "processledaren"]
-    freezing.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Ett namn är fel.")
+    minutes_lock.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Ett namn är fel.")
     assert rename("Ahlmark") == ["Lena Ahlmark", "processledaren"]
 
 
@@ -96,7 +96,7 @@ def test_a_locked_wording_does_not_change_without_a_rattelse_of_it(
 ):
     commission_id = give(db_session, office, meeting, due_on=DUE)
     if stage == "locked":
-        freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+        minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     else:
         attest(db_session, world, meeting)
     if stage == "heading corrected":
@@ -166,7 +166,7 @@ def test_the_item_that_says_that_it_is_due_follows_where_nobody_has_edited_it(
     services.queue_due_commissions(db_session)
     matter = db_session.scalars(select(WaitingMatter).filter_by(commission_id=commission_id)).one()
     at = {"actor": cycle.office(world), "meeting": create_meeting(db_session, world, held_on=date(2016, 12, 16))}
-    item = waiting.take_up_matter(db_session, **at, waiting_id=matter.id)
+    item = waiting_matters.take_up_matter(db_session, **at, waiting_id=matter.id)
     agenda.edit_item(db_session, **at, item_id=item.id, version=item.version_id, presenter="Bo Ek")
     rectify(db_session, world, meeting, as_user, "en plan", "en rutin")
 

@@ -12,7 +12,7 @@ from app.decisions.assignments import queries
 from app.documents.files.domain import DOCX
 from app.documents.secret_text.queries.files import read_text
 from app.kernel.core import clock as kernel_clock
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import create_login, create_person
 
@@ -38,7 +38,7 @@ def post_commission(browser, place, **values):
 
 
 def attest(session, world, meeting):
-    version = freezing.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.commit()
@@ -57,7 +57,7 @@ def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(db_sess
     form = browser.get(f"{url}/utfall").form()
     browser.post(f"{url}/utfall", data=form | {"outcome": "withdrawn"})
 
-    problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
+    problems = minutes_lock.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
     place = find_place(db_session, meeting)
     codes = [problem.code for problem in problems if problem.position == place]
     assert codes == ["freeze.withdrawn_decides"]

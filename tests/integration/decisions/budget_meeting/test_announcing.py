@@ -7,12 +7,14 @@ import pytest
 from app.decisions.budget_meeting import queries, services
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.not_held import NotHeldCause
-from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
-from app.meetings.agenda.services import annexes, change_notices, planning, summoning
-from app.meetings.agenda.services.outside import record_outside_summons
-from app.meetings.minutes.services import adjourning, not_held
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
+from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.meeting import change_notices, planning
+from app.meetings.agenda.services.summons import send_summons
+from app.meetings.agenda.services.summons.sent_elsewhere import record_outside_summons
+from app.meetings.minutes.services.lifecycle import adjournment_days, not_held
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_member_boards, create_notice_board
@@ -40,7 +42,7 @@ def meeting(desk, boards):
 
 
 def summon(desk, meeting, after_version=0):
-    return summoning.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=after_version)
+    return send_summons.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=after_version)
 
 
 def list_registrar_emails(outbox):
@@ -68,7 +70,7 @@ def test_rule_f19_the_summons_announces_the_meeting_and_opens_the_proposal(
     with anyone.get(f"{PROPOSAL}/bilagor/1") as file:
         assert file.data.startswith(b"PK")
 
-    annexes.edit_annex(desk.session, actor=desk.actor, meeting=meeting, number=1, title="Budget", secrecy="19:3")
+    annex_files.edit_annex(desk.session, actor=desk.actor, meeting=meeting, number=1, title="Budget", secrecy="19:3")
     assert anyone.get(f"{PROPOSAL}/bilagor/1").status_code == 404
 
 
@@ -98,7 +100,7 @@ def test_the_days_are_recorded_and_a_new_place_or_a_cancellation_is_passed_on(
     assert days() == [None] * 3
     assert ["Folkets hus" in mail.body for mail in list_registrar_emails(outbox)[4:]] == [True] * 3
 
-    summoning.cancel_meeting(desk.session, reason="Snöoväder", **office)
+    send_summons.cancel_meeting(desk.session, reason="Snöoväder", **office)
     assert days() == []
     assert [mail.heading[:6] for mail in list_registrar_emails(outbox)[7:]] == ["Ta ned"] * 3
     assert new_client().get(PROPOSAL).status_code == 404
@@ -130,7 +132,7 @@ def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(desk,
 
     assert new_client().get(PROPOSAL).status_code == 200
     assert len(queries.map_announcements_by_board(desk.session, meeting.id)) == len(boards)
-    summoning.cancel_meeting(desk.session, reason="Snöstorm", **arguments)
+    send_summons.cancel_meeting(desk.session, reason="Snöstorm", **arguments)
     assert new_client().get(PROPOSAL).status_code == 404
     assert not outbox()
 
@@ -139,7 +141,7 @@ def test_a_new_summons_keeps_the_announcements_and_a_new_board_gets_one(desk, me
     arguments = {"actor": desk.actor, "meeting": meeting}
     summon(desk, meeting)
     services.register_posting(desk.session, board_id=boards[0].id, posted_on=date(2017, 2, 15), **arguments)
-    annexes.edit_annex(desk.session, number=1, title="Förslag till budget", secrecy="", **arguments)
+    annex_files.edit_annex(desk.session, number=1, title="Förslag till budget", secrecy="", **arguments)
 
     summon(desk, meeting, after_version=1)
     added = create_notice_board(desk.session, "Kansliets anslagstavla", digital=False)
@@ -183,7 +185,7 @@ def test_rule_f19_the_day_that_the_budget_is_adjourned_to_is_announced(
         "resumes_at": time(16),
     }
 
-    adjourning.adjourn_to_day(desk.session, **at, **days, first_paragraph_id=budget.id, tell=True)
+    adjournment_days.adjourn_to_day(desk.session, **at, **days, first_paragraph_id=budget.id, tell=True)
 
     clock.stop("2017-03-01T12:00")
     mails = list_registrar_emails(outbox)[count:]
@@ -194,7 +196,7 @@ def test_rule_f19_the_day_that_the_budget_is_adjourned_to_is_announced(
     assert queries.list_unposted_meetings(desk.session, date(2017, 3, 1)) == [meeting]
     services.register_posting(desk.session, **at, board_id=boards[0].id, posted_on=date(2017, 3, 1))
 
-    adjourning.call_off_resumption(desk.session, **at, tell=True)
+    adjournment_days.call_off_resumption(desk.session, **at, tell=True)
 
     assert "10 mars 2017 kl. 16.00" in list_registrar_emails(outbox)[-1].body
     assert list_registrar_emails(outbox)[-1].heading.startswith("Ta ned")
@@ -269,12 +271,12 @@ def test_a_resumption_is_mailed_only_on_request_and_not_where_it_is_posted(desk,
         "resumes_on": date(2017, 3, 10),
         "resumes_at": time(16),
     }
-    adjourning.adjourn_to_day(desk.session, **at, **adjournment)
+    adjournment_days.adjourn_to_day(desk.session, **at, **adjournment)
     assert len(list_registrar_emails(outbox)) == 3
     services.register_posting(desk.session, **at, board_id=boards[0].id, posted_on=date(2017, 2, 24))
 
-    adjourning.adjourn_to_day(desk.session, **at, **adjournment, tell=True)
-    adjourning.call_off_resumption(desk.session, **at)
+    adjournment_days.adjourn_to_day(desk.session, **at, **adjournment, tell=True)
+    adjournment_days.call_off_resumption(desk.session, **at)
 
     recipients = [mail.recipient for mail in list_registrar_emails(outbox)[3:]]
     assert recipients == [board.registrar_email for board in boards[1:]]

@@ -13,12 +13,12 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.services import waiting as waiting_services
+from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import add_clause
-from app.meetings.minutes.services.outcomes import set_outcome
+from app.meetings.minutes.services.decision.outcomes import set_outcome
 from tests.factories import board
 from tests.factories import meetings as make
 
@@ -119,7 +119,7 @@ def test_a_registered_decision_is_never_changed(db_session, decide):
 
 def take_up(db_session, director, meeting, decision):
     matter = agenda_queries.find_matter_by_origin(db_session, Origin(delegated_decision_id=decision.id))
-    return waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    return waiting_matters.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
 
 def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(db_session, world, director, decide):
@@ -131,7 +131,7 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(d
         db_session, actor=director, body_id=world.board.id, reason="wished", kind="decision", heading="Annat"
     )
     wished = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
-    waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
+    waiting_matters.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.summon_and_open(db_session, world, meeting)
     assert len(queries.list_unreported(db_session)) == 3
 
@@ -178,7 +178,7 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
         origin=Origin(minutes_version_id=db_session.query(MinutesVersion).one().id),
     )
     meeting = make.create_meeting(db_session, world)
-    item = waiting_services.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    item = waiting_matters.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
     board.summon_and_open(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
     set_outcome(db_session, actor=director, meeting=meeting, paragraph_id=paragraph.id, outcome=outcome)

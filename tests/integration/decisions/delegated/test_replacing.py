@@ -7,8 +7,8 @@ import pytest
 from app.association.register.services import cases
 from app.decisions.delegated import queries
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain.agenda import Origin
-from app.meetings.agenda.services.waiting import take_up_matter
+from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.services.items.waiting_matters import take_up_matter
 from app.records.record_requests.queries import list_decisions
 from app.site.search.domain import Kind
 from app.site.search.queries.sources import load_documents

@@ -13,9 +13,9 @@ from app.decisions.delegated import queries
 from app.documents.secret_text.queries import load_check
 from app.kernel.mail.outbox import queue_mail
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services.waiting import take_up_matter
+from app.meetings.agenda.services.items.waiting_matters import take_up_matter
 from app.records.exposure.queries import list_exposures
-from app.records.exposure.services.checking import run_check
+from app.records.exposure.services.disclosure_check import run_check
 from tests.factories import meetings
 from tests.integration.decisions.delegated.test_delegation_pages import FORM, PATH
 

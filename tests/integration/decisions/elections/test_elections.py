@@ -11,7 +11,7 @@ from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.offices import give_office
-from app.association.organisation.services.stepping_in import list_offers
+from app.association.organisation.services.seat_takeover import list_offers
 from app.decisions.elections import queries, routes, services
 from app.funding.agreements.queries import signatory
 from app.funding.applications.models import Application
@@ -21,16 +21,18 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import documents as agenda_documents
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.queries.by_link import compute_link_expiry
-from app.meetings.agenda.queries.sending import load_convened
-from app.meetings.agenda.services import agenda, summoning, vacant_offices
+from app.meetings.agenda.queries.summons.deliveries import load_convened
+from app.meetings.agenda.queries.summons.personal_links import compute_link_expiry
+from app.meetings.agenda.services.items import agenda, vacant_offices
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
-from app.meetings.minutes.services import changes, freezing
-from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.roster import list_seat_changes
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.attendance.roster import list_seat_changes
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.signatures.officers import set_duties
 from tests.factories import cycle, immediately
 from tests.factories.decisions import countersign_correction
 from tests.factories.meetings import create_meeting
@@ -60,7 +62,7 @@ def browser(world, as_user):
 def open_with_election(session, world):
     meeting = create_meeting(session, world, held_on=HELD)
     agenda.add_item(session, actor=cycle.office(world), meeting=meeting, heading="Val", kind=ItemKind.ELECTION)
-    summoning.send_summons(session, actor=cycle.office(world), meeting=meeting, after_version=0, late_accepted=True)
+    send_summons.send_summons(session, actor=cycle.office(world), meeting=meeting, after_version=0, late_accepted=True)
     cycle.open_with_duties(session, world, meeting)
     return meeting
 
@@ -126,7 +128,7 @@ def test_one_press_makes_the_elected_chair_and_the_earlier_one_a_ledamot(app, db
     assert compute_link_expiry(db_session, coming, world.chair.person_id) == expiry
     sent = agenda_queries.find_last_summons_with_document(db_session, coming.id)
     context = agenda_documents.build_summons_context(db_session, coming, sent)
-    audience = summoning.compute_audience(load_convened(db_session, coming).everybody, sent, context)
+    audience = send_summons.compute_audience(load_convened(db_session, coming).everybody, sent, context)
     assert (audience.new, audience.removed) == (frozenset(), ())
     approvers = {row.name for row in list_approvers(db_session)}
     assert (MIA in approvers, CHAIR in approvers) == (True, False)
@@ -178,8 +180,8 @@ def test_an_election_whose_time_is_over_is_not_proposed(app, db_session, world, 
 def test_a_paragraph_signed_at_once_is_offered_and_its_meeting_keeps_its_roles(db_session, world, browser):
     meeting = elect(db_session, world, browser, MIA, board_office="chair")
     arguments = {"actor": cycle.office(world), "meeting": meeting, "paragraph_id": get_election(db_session, meeting).id}
-    freezing.declare_immediate(db_session, **arguments)
-    version = freezing.freeze_immediate(db_session, **arguments)
+    minutes_lock.declare_immediate(db_session, **arguments)
+    version = minutes_lock.freeze_immediate(db_session, **arguments)
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
 
@@ -187,7 +189,7 @@ def test_a_paragraph_signed_at_once_is_offered_and_its_meeting_keeps_its_roles(d
 
     assert list_seats(db_session, world, MIA)[-1] == (HELD, END, Role.CHAIR)
     assert list_seat_changes(db_session, cycle.load_minutes_facts(db_session, meeting)) == []
-    whole = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    whole = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     assert whole.signers[0].name == CHAIR
 
 
@@ -253,7 +255,7 @@ def test_a_board_without_a_chair_is_offered_the_election_once_and_holds_it(db_se
     headings = [item.heading for item in agenda_queries.load_agenda(db_session, meeting.id)]
     assert headings.count("Val av ordförande") == 1
     assert vacant_offices.list_offices_to_elect(db_session, later) == [Office.VICE_CHAIR]
-    summoning.send_summons(db_session, actor=actor, meeting=meeting, after_version=0, late_accepted=True)
+    send_summons.send_summons(db_session, actor=actor, meeting=meeting, after_version=0, late_accepted=True)
     open_meeting(db_session, actor=actor, meeting=meeting)
     assert cycle.load_minutes_facts(db_session, meeting).chair is None
     ids = {name: get_attendance_id(db_session, meeting, name) for name in (CHAIR, KENT, MIA, "Maj Lindell")}
@@ -272,7 +274,7 @@ def test_a_board_without_a_chair_is_offered_the_election_once_and_holds_it(db_se
     path = f"{DAY}/protokoll/skriv/{paragraph.place}/val"
     browser.post(path, data=browser.get(path).form() | {"attendance_id": ids[MIA]})
     following = cycle.load_minutes_facts(db_session, meeting).at(paragraph.place + 1)
-    changes.add_change(
+    presence_changes.add_change(
         db_session,
         actor=actor,
         meeting=meeting,
@@ -280,7 +282,7 @@ def test_a_board_without_a_chair_is_offered_the_election_once_and_holds_it(db_se
         kind=ChangeKind.CHAIRING,
         from_paragraph_id=following.id,
     )
-    version = freezing.freeze_minutes(db_session, actor=actor, meeting=cycle.close(db_session, world, meeting))
+    version = minutes_lock.freeze_minutes(db_session, actor=actor, meeting=cycle.close(db_session, world, meeting))
     chairs = {row["namn"]: row["paragrafer"] for row in version.data["underskrifter"] if row["roll"] == "ordförande"}
     assert chairs == {CHAIR: f"§§ 1–{paragraph.place}", MIA: f"§§ {following.place}–{len(headings)}"}
     assert version.data["beslutande"][0]["roll"] == f"ledamot, ordförande §§ 1–{paragraph.place}"

@@ -4,7 +4,8 @@ import pytest
 from sqlalchemy import select
 
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.factories.people import create_world
 from tests.support.snapshots import snapshot
@@ -33,7 +34,7 @@ def freeze_with_recipients(session, world, places):
     meeting = cycle.create_closed_meeting(session, world)
     for paragraph in cycle.load_minutes_facts(session, meeting).paragraphs:
         if paragraph.place in places:
-            writing.save_paragraph(
+            paragraph_edits.save_paragraph(
                 session,
                 actor=cycle.office(world),
                 meeting=meeting,
@@ -46,7 +47,7 @@ def freeze_with_recipients(session, world, places):
                 dispatch_to=places[paragraph.place],
                 confirmed=True,
             )
-    return meeting, freezing.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
+    return meeting, minutes_lock.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
 
 
 @pytest.fixture

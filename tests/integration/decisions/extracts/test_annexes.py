@@ -11,8 +11,8 @@ from app.documents.screening.services import approve_findings
 from app.kernel.mail.outbox import get_status
 from app.kernel.mail.statuses import MailState
 from app.meetings.agenda.models import AgendaItem
-from app.meetings.agenda.services import withdrawing
-from app.meetings.agenda.services.annexes import add_annex
+from app.meetings.agenda.services.annexes import annex_withdrawal
+from app.meetings.agenda.services.annexes.annex_files import add_annex
 from tests.factories import cycle
 from tests.factories.office_files import pdf
 from tests.integration.decisions.extracts.test_corrected_recipients import Dispatcher
@@ -49,7 +49,7 @@ def list_annex_names(message):
 
 def withdraw(desk):
     file_id = desk.annexes["Plan"].file_version_id
-    withdrawing.set_withdrawn(desk.session, None, meeting=desk.meeting, file_id=file_id, withdrawn=True)
+    annex_withdrawal.set_withdrawn(desk.session, None, meeting=desk.meeting, file_id=file_id, withdrawn=True)
     desk.session.commit()
 
 

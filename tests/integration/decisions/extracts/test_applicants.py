@@ -8,7 +8,9 @@ from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.extracts.services import Choice
 from app.funding.applications.domain import DecisionKind
-from app.meetings.minutes.services import freezing, session, writing
+from app.meetings.minutes.services.lifecycle import open_and_close
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import board, cycle
 from tests.factories.people import create_world
 from tests.integration.decisions.after_meeting.page import map_rows
@@ -31,7 +33,7 @@ def rejected(db_session, world, clock):
     cycle.read_every_decision(db_session, world, meeting)
     for paragraph in cycle.load_minutes_facts(db_session, meeting).paragraphs:
         if paragraph.case_id == application.case_id:
-            writing.save_paragraph(
+            paragraph_edits.save_paragraph(
                 db_session,
                 actor=actor,
                 meeting=meeting,
@@ -43,8 +45,8 @@ def rejected(db_session, world, clock):
                 dispatch_to=f"Sökanden\n{application.organisation}\nLSG",
                 confirmed=True,
             )
-    session.close_meeting(db_session, actor=actor, meeting=meeting, closed_at=time(14))
-    version = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
+    open_and_close.close_meeting(db_session, actor=actor, meeting=meeting, closed_at=time(14))
+    version = minutes_lock.freeze_minutes(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
     db_session.flush()

@@ -14,7 +14,7 @@ from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.facts import StatementFacts
 from app.meetings.minutes.domain.terms import StatementKind
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services.deliberating import save_statement
+from app.meetings.minutes.services.voting.deliberation import save_statement
 from tests.factories import cycle, immediately
 from tests.integration.decisions.extracts.test_sending import TO_ASA, build_choices, map_recipients, send
 from tests.integration.meetings.corrections.test_correction import CORRECTION, sign_correction

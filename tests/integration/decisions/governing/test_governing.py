@@ -12,25 +12,28 @@ from app.association.register.domain.rulings import Verdict
 from app.association.register.services.readers import list_exposures_of
 from app.decisions.governing.domain import Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
-from app.decisions.governing.services import keeping
+from app.decisions.governing.services import document_edits
 from app.decisions.matters.domain import AppealCourse, AppealOutcome
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.queries.appeals import list_signed_paragraphs
-from app.decisions.matters.services import appeals, audit, find_matter, stating
-from app.decisions.matters.services.signed import check_correction, on_corrected
+from app.decisions.matters.services import appeals, audit, find_matter, late_rulings
+from app.decisions.matters.services.signed_paragraphs import check_correction, on_corrected
 from app.decisions.own_duties.models import OwnDuty
 from app.decisions.own_duties.queries import list_active
 from app.decisions.own_duties.services import DutyFacts, add_duty, set_ended
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, WithdrawnAnnex
-from app.meetings.agenda.services import agenda, annexes, summoning
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.corrections.services import prepare_correction
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing, outcomes
-from app.meetings.minutes.services.rulings import set_ruling
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.decision.rulings import set_ruling
+from app.meetings.minutes.services.locking import minutes_lock
 from app.records.archive.queries import rows as archive
 from app.records.erasure.domain import Protection
 from app.records.erasure.queries.protection import find_file_protection
@@ -148,7 +151,7 @@ def test_after_an_adoption_come_a_corrected_file_a_rejection_and_an_annulment(
     path = add(office).location
     propose(office, path, first)
     item_id = list_annexes(db_session, first)[0].agenda_item_id
-    annexes.add_annex(
+    annex_files.add_annex(
         db_session, actor=director, meeting=first, item_id=item_id, title="PM", filename="PM.pdf", content=pdf("PM")
     )
     matter = find_matter(db_session, get_document(db_session).case_id)
@@ -206,7 +209,7 @@ def test_a_file_that_the_board_may_have_changed_waits_for_the_offices_check(
         db_session.add(WithdrawnAnnex(meeting_id=meeting.id, file_version_id=get_document(db_session).proposed_file_id))
     else:
         upload = {"title": "Ny lydelse", "filename": "Ny.pdf", "content": THIRD, "secrecy": ""}
-        annexes.add_paragraph_annex(
+        annex_files.add_paragraph_annex(
             db_session, **at, item_id=list_annexes(db_session, meeting)[0].agenda_item_id, **upload
         )
     finish(db_session, world, meeting)
@@ -255,7 +258,7 @@ def test_a_file_that_was_swapped_after_the_summons_is_checked(db_session, world,
     meeting = create_meeting(db_session, world, held_on=date(2017, 3, 23))
     path = add(office).location
     propose(office, path, meeting)
-    summoning.send_summons(db_session, actor=director, meeting=meeting, after_version=0)
+    send_summons.send_summons(db_session, actor=director, meeting=meeting, after_version=0)
     assert propose(office, path, meeting, THIRD if is_swapped else None) == 303
 
     clock.stop("2017-03-23T15:00")
@@ -274,7 +277,7 @@ def test_the_proposed_file_is_replaced_and_not_removed_and_the_background_stays(
     item.background = "Beloppen har setts över."
 
     with pytest.raises(DomainError, match=r"governing\.proposed_annex"):
-        annexes.remove_annex(db_session, actor=director, meeting=meeting, number=annex.number)
+        annex_files.remove_annex(db_session, actor=director, meeting=meeting, number=annex.number)
     assert propose(office, path, meeting, THIRD) == 303
 
     assert [annex.file_version.number for annex in list_annexes(db_session, meeting)] == [2]
@@ -417,8 +420,8 @@ def test_a_replaced_file_is_the_annex_and_a_second_correction_leaves_its_check_d
     (adopted,) = (version for version in document.versions if version.record_id)
 
     for words in ("Rättad", "Rättad igen"):
-        upload = keeping.Upload("Rättad.pdf", pdf(words))
-        keeping.correct_file(db_session, actor=director, document=document, version=adopted, file=upload)
+        upload = document_edits.Upload("Rättad.pdf", pdf(words))
+        document_edits.correct_file(db_session, actor=director, document=document, version=adopted, file=upload)
         assert [done.number for done in adopted.wording_check.completions] == [1]
 
 
@@ -437,8 +440,8 @@ def test_a_review_that_is_tabled_with_its_proposal_waits_again_when_all_the_minu
     at = open_at(db_session, world, clock, meeting, "Översyn")  # the item keeps its heading
     outcomes.set_outcome(db_session, **at, outcome=Outcome.TABLED)
     cycle.close(db_session, world, meeting)
-    freezing.declare_immediate(db_session, **at)
-    version = freezing.freeze_immediate(db_session, **at)
+    minutes_lock.declare_immediate(db_session, **at)
+    version = minutes_lock.freeze_immediate(db_session, **at)
 
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
@@ -453,7 +456,7 @@ def test_a_first_proposal_needs_a_file_and_words_alone_never_adopt_it(db_session
     document = get_document(db_session)
     proposal = {"file": None, "applies_from": date(2017, 6, 1), "meeting_id": 0}
     with pytest.raises(DomainError, match=r"governing\.no_proposal"):
-        keeping.propose_version(db_session, actor=director, document=document, **proposal)
+        document_edits.propose_version(db_session, actor=director, document=document, **proposal)
     db_session.rollback()
     propose(office, path)
     matter = find_matter(db_session, get_document(db_session).case_id)
@@ -461,7 +464,7 @@ def test_a_first_proposal_needs_a_file_and_words_alone_never_adopt_it(db_session
     signed = record_paragraph(db_session, matter.case_id, matter.build_proposal().ruling.clauses)
 
     assert (document.awaiting_record_id, len(document.versions)) == (signed.record_id, 1)
-    assert stating.describe_obstacle(matter, signed) == ""
+    assert late_rulings.describe_obstacle(matter, signed) == ""
 
 
 def test_a_finding_on_a_review_leads_to_the_document_but_adopts_nothing(
@@ -485,7 +488,9 @@ def test_a_finding_on_a_review_leads_to_the_document_but_adopts_nothing(
     assert not signed.text_only
     ruling = find_matter(db_session, get_document(db_session).case_id).build_proposal().ruling
     with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
-        stating.state_ruling(db_session, actor=director, case_id=case_id, record_id=signed.record_id, ruling=ruling)
+        late_rulings.state_ruling(
+            db_session, actor=director, case_id=case_id, record_id=signed.record_id, ruling=ruling
+        )
 
 
 @pytest.mark.parametrize("is_replaced", [False, True])
@@ -526,7 +531,9 @@ def test_a_reinstated_item_has_only_the_present_file_and_day(db_session, world, 
     propose(office, path, meeting, day="2017-04-01")
     item = db_session.scalars(select(AgendaItem).filter_by(case_id=get_document(db_session).case_id)).one()
     item.heading = "Reviderad ordning"
-    annexes.add_annex(db_session, actor=None, meeting=meeting, item_id=item.id, filename="PM.pdf", content=pdf("Skäl"))
+    annex_files.add_annex(
+        db_session, actor=None, meeting=meeting, item_id=item.id, filename="PM.pdf", content=pdf("Skäl")
+    )
     memo = max(list_annexes(db_session, meeting), key=lambda annex: annex.number).file_version
     send(office, "/sammantraden/2017-03-23/stall-in", reason="Sjukdom")
     if is_withdrawn:
@@ -576,7 +583,7 @@ def test_rule_o3_an_inherited_mark_spares_a_published_file(
     item = agenda.add_item(db_session, **on_meeting, heading="Personal", kind=ItemKind.INFORMATION)
     item.secrecy = "39 kap. 2 § OSL"
 
-    annexes.add_annex(
+    annex_files.add_annex(
         db_session, **on_meeting, item_id=item.id, filename="Kopia.pdf", content=OLD, title="Kopia", secrecy=annex_mark
     )
 

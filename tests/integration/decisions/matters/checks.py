@@ -9,8 +9,8 @@ from datetime import date
 from sqlalchemy import select
 
 from app.decisions.assignments import queries as assignments
+from app.decisions.matters.services.doubtful_rulings import list_unsettled
 from app.decisions.matters.services.invariants import list_violations
-from app.decisions.matters.services.rereading import list_unsettled
 from app.documents.files import services as files
 from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain import AgreementState
@@ -28,7 +28,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import attestation
+from app.meetings.minutes.services.signatures import attestation
 from tests.integration.decisions.matters.model import (
     POSTPONED,
     PROPOSAL,

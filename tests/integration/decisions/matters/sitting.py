@@ -5,10 +5,10 @@ from datetime import time
 from app.decisions.matters.services.invariants import list_violations
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.drafts import RULING_KEY
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
 from app.meetings.minutes.domain.terms import Severity
-from app.meetings.minutes.services import freezing
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import board, cycle, immediately
 from tests.support.snapshots import snapshot
 
@@ -91,7 +91,7 @@ class Sitting:
         self.submit("omrostning", sides=f"{yes}-{no}", **choices, **fields)
 
     def list_problems(self):
-        problems = freezing.list_freezing_problems(self.session, self.facts)
+        problems = minutes_lock.list_freezing_problems(self.session, self.facts)
         return [p.code for p in problems if p.weight is Severity.ERROR and p.position == self.place]
 
     def assert_lock_refuses(self, code, field=None):
@@ -106,7 +106,7 @@ class Sitting:
 
     def _lock(self):
         cycle.take_roll(self.session, self.world, self.meeting)
-        version = freezing.compute_fingerprint(self.session, self.facts)
+        version = minutes_lock.compute_fingerprint(self.session, self.facts)
         return self.office.post(f"{self.home}/las", data={"version": version})
 
     def lock(self):

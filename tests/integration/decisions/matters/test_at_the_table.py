@@ -10,20 +10,22 @@ from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.queries import list_applied, list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
-from app.decisions.matters.services import audit, stating, unruled
+from app.decisions.matters.services import audit, late_rulings, missing_rulings
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.services import completions, submissions
 from app.funding.preparation import queries as preparation
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes.domain.terms import Outcome, Severity
-from app.meetings.minutes.services import cases, decisions, freezing, outcomes, rulings, shortcuts, writing
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.decision import decision_clauses, outcomes, quick_outcomes, rulings
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import case_links, paragraph_edits
 from tests.factories import board, cycle, immediately
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body
@@ -39,22 +41,22 @@ def add_at_the_table(session, world, heading, clause, case_id=None):
     meeting = board.summon_and_open(session, world, create_meeting(session, world))
     about = {"actor": cycle.office(world), "meeting": meeting}
     after_id = cycle.load_minutes_facts(session, meeting).paragraphs[-2].id
-    paragraph = writing.add_paragraph(session, heading=heading, after_id=after_id, **about)
-    decisions.add_clause(session, paragraph_id=paragraph.id, clause=clause, **about)
+    paragraph = paragraph_edits.add_paragraph(session, heading=heading, after_id=after_id, **about)
+    decision_clauses.add_clause(session, paragraph_id=paragraph.id, clause=clause, **about)
     cycle.read_every_decision(session, world, meeting)
-    cases.set_case(session, paragraph_id=paragraph.id, case_id=case_id, **about)
+    case_links.set_case(session, paragraph_id=paragraph.id, case_id=case_id, **about)
     close_meeting(session, closed_at=time(14), **about)
     return meeting, paragraph
 
 
 def list_problems(session, meeting, paragraph):
-    problems = freezing.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))
+    problems = minutes_lock.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))
     return [(problem.code, problem.weight) for problem in problems if problem.position == paragraph.position]
 
 
 def sign_unasked(session, world, meeting):
     """Sign as the releases did whose lock asked nothing, and store the audit's findings."""
-    with mock.patch.object(freezing, "list_freezing_problems", return_value=[]):
+    with mock.patch.object(minutes_lock, "list_freezing_problems", return_value=[]):
         cycle.freeze_and_sign(session, world, meeting)
     findings = audit.list_findings(session)
     audit.store_findings(session, findings)
@@ -99,7 +101,7 @@ def test_a_paragraph_that_loses_its_case_loses_its_ruling(db_session, world):
     meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", "tacka för besöket", application.case_id)
     board.enter_ruling(db_session, world, application)
 
-    cases.set_case(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, case_id=None)
+    case_links.set_case(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, case_id=None)
 
     assert (paragraph.case_id, paragraph.ruling, paragraph.texts) == (None, None, ("tacka för besöket",))
 
@@ -112,10 +114,10 @@ def test_a_secretary_from_outside_the_office_is_offered_no_marked_case(db_sessio
     db_session.flush()
     outsider = actor_of(db_session, world.chair)
 
-    assert application.case_id in cases.map_case_choices(db_session, cycle.office(world), None)
-    assert application.case_id not in cases.map_case_choices(db_session, outsider, None)
+    assert application.case_id in case_links.map_case_choices(db_session, cycle.office(world), None)
+    assert application.case_id not in case_links.map_case_choices(db_session, outsider, None)
     assert (
-        cases.map_case_choices(db_session, outsider, application.case_id)[application.case_id]
+        case_links.map_case_choices(db_session, outsider, application.case_id)[application.case_id]
         == application.case.number
     )
 
@@ -124,7 +126,7 @@ def test_a_paragraph_with_a_proposed_ruling_keeps_its_case(db_session, world, si
     about = {"actor": cycle.office(world), "meeting": sitting.meeting, "paragraph_id": sitting.paragraph.id}
 
     with pytest.raises(DomainError, match=r"minutes\.case_is_proposed"):
-        cases.set_case(db_session, case_id=None, **about)
+        case_links.set_case(db_session, case_id=None, **about)
 
 
 @pytest.mark.parametrize("is_imported", [False, True])
@@ -178,8 +180,8 @@ def test_a_paragraph_that_was_signed_with_its_case_and_its_answer_keeps_both(db_
     ids = {"case_id": application.case_id, "record_id": paragraph.record_id}
 
     with pytest.raises(DomainError, match=r"matter\.signed_with_ruling"):
-        stating.state_ruling(db_session, actor=actor, ruling=board.build_ruling(db_session, application), **ids)
-    assert not unruled.can_unlink(db_session, mock.Mock(case_id=application.case_id, paragraph_id=paragraph.id))
+        late_rulings.state_ruling(db_session, actor=actor, ruling=board.build_ruling(db_session, application), **ids)
+    assert not missing_rulings.can_unlink(db_session, mock.Mock(case_id=application.case_id, paragraph_id=paragraph.id))
     assert application.state is ApplicationState.REGISTERED
 
 
@@ -247,16 +249,18 @@ def test_a_stated_ruling_leaves_with_the_link_that_it_rests_on(db_session, world
     meeting, paragraph = add_at_the_table(db_session, world, f"Ansökan, {application.name}", GRANTING)
     cycle.freeze_and_sign(db_session, world, meeting)
     (finding,) = list_open(db_session)
-    unruled.link_paragraph(db_session, actor=actor, key=finding.key)
+    missing_rulings.link_paragraph(db_session, actor=actor, key=finding.key)
     ids = {"case_id": application.case_id, "record_id": paragraph.record_id}
-    stated = stating.state_ruling(db_session, actor=actor, ruling=board.build_ruling(db_session, application), **ids)
+    stated = late_rulings.state_ruling(
+        db_session, actor=actor, ruling=board.build_ruling(db_session, application), **ids
+    )
     assert list_unconfirmed(db_session) == [stated]
 
-    unruled.unlink_paragraph(db_session, actor=actor, key=finding.key)
+    missing_rulings.unlink_paragraph(db_session, actor=actor, key=finding.key)
 
     assert (list_unconfirmed(db_session), paragraph.case_id) == ([], None)
     with pytest.raises(DomainError, match=r"matter\.findings_changed"):
-        unruled.unlink_paragraph(db_session, actor=actor, key=finding.key)
+        missing_rulings.unlink_paragraph(db_session, actor=actor, key=finding.key)
 
 
 def test_a_paragraph_that_names_an_imported_grant_is_found_once_and_cannot_be_linked(db_session, world):
@@ -265,8 +269,8 @@ def test_a_paragraph_that_names_an_imported_grant_is_found_once_and_cannot_be_li
     name = register_hooks.find_funding_case(db_session, case_id).name
     meeting, paragraph = add_at_the_table(db_session, world, "Övrigt", f"stoppa alla utbetalningar till {name}")
     at = {"actor": actor, "meeting": meeting, "paragraph_id": paragraph.id}
-    freezing.declare_immediate(db_session, **at)
-    version = freezing.freeze_immediate(db_session, **at)
+    minutes_lock.declare_immediate(db_session, **at)
+    version = minutes_lock.freeze_immediate(db_session, **at)
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
     (finding,) = list_open(db_session)
@@ -275,7 +279,7 @@ def test_a_paragraph_that_names_an_imported_grant_is_found_once_and_cannot_be_li
 
     assert [(row.id, row.case_id) for row in list_open(db_session)] == [(finding.id, case_id)]
     with pytest.raises(DomainError, match=r"matter\.findings_changed"):
-        unruled.link_paragraph(db_session, actor=actor, key=finding.key)
+        missing_rulings.link_paragraph(db_session, actor=actor, key=finding.key)
 
 
 def test_a_tabling_takes_effect_though_a_later_agenda_has_the_case_in_words(db_session, world, application, sitting):
@@ -300,7 +304,7 @@ def test_an_untouched_paragraph_about_a_withdrawn_application_is_signed_without_
     board.summon_and_open(db_session, world, meeting)
     at = {"actor": actor, "meeting": meeting}
     ids = {paragraph.id for paragraph in cycle.load_minutes_facts(db_session, meeting).paragraphs}
-    shortcuts.apply_shortcuts(db_session, paragraph_ids=ids, **at)
+    quick_outcomes.apply_shortcuts(db_session, paragraph_ids=ids, **at)
     close_meeting(db_session, closed_at=time(14), **at)
 
     cycle.freeze_and_sign(db_session, world, meeting)

@@ -12,15 +12,15 @@ from app.association.register.domain.rulings import Verdict
 from app.decisions.assignments.services import give_commission
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import list_signed
-from app.decisions.matters.services import audit, find_matter, invariants, lifecycle, stating
+from app.decisions.matters.services import audit, find_matter, invariants, late_rulings, lifecycle
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem
-from app.meetings.agenda.services import agenda
-from app.meetings.minutes.domain.endings import NOTED_CLAUSE
+from app.meetings.agenda.services.items import agenda
+from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import outcomes
+from app.meetings.minutes.services.decision import outcomes
 from tests.factories import board, cycle, decisions, earlier_release, immediately
 from tests.factories.meetings import create_meeting
 from tests.support import tampering
@@ -128,7 +128,7 @@ def test_an_old_paragraph_is_no_finding_while_it_waits_and_grants_nothing_once_r
     decisions.state_and_confirm(db_session, world, case_id, referral)
 
     with pytest.raises(DomainError, match=r"matter\.not_open"):
-        stating.state_ruling(db_session, actor=cycle.office(world), ruling=grant, **where)
+        late_rulings.state_ruling(db_session, actor=cycle.office(world), ruling=grant, **where)
 
 
 def test_a_ruling_in_effect_that_differs_from_the_signed_one_is_found(db_session, world, monkeypatch):

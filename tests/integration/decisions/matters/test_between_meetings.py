@@ -16,14 +16,14 @@ from app.funding.agreements.documents import get_agreement_context
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, Stance
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings.services import frame, letters
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes.services import access
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
 from tests.conftest import NOON
 from tests.factories import board, cycle
 from tests.factories.meetings import send_summons

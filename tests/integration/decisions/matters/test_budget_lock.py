@@ -12,8 +12,8 @@ from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.domain import SENTENCES
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
-from app.finance.budget.domain.sharing import Basis
-from app.finance.budget.services import adopting, contributing
+from app.finance.budget.domain.contribution_shares import Basis
+from app.finance.budget.services import contributions, proposal
 from app.funding.initiatives.models import Initiative
 from app.kernel.core.errors import DomainError
 from tests.factories import cycle, decisions
@@ -35,7 +35,7 @@ def test_a_budget_stays_as_it_is_while_its_adoption_is_locked(db_session, world,
     if is_draft:
         sitting.change_budget("1 000 000", "3 000 000")
     sitting.lock()
-    service = getattr(drafting if is_draft else adopting, action)
+    service = getattr(drafting if is_draft else proposal, action)
     arguments = {"amounts": {}} if action == "save_draft" else {}
     version = budgets.find_budget_year(db_session, 2018).version_id
 
@@ -74,7 +74,7 @@ def test_new_contributions_and_names_leave_a_draft_whose_adoption_is_locked(db_s
     actor, members = cycle.office(world), budgets.list_members(db_session, 2018)
     keys = {each.id: 1000 for each in members if each.party_type is PartyType.MUNICIPALITY}
 
-    contributing.split_contributions(
+    contributions.split_contributions(
         db_session, actor=actor, year=2018, version=0, ore=4_000_000 * KR, basis=Basis.INHABITANTS, keys=keys
     )
     db_session.scalars(select(Initiative)).one().name = "Teamen"
@@ -107,7 +107,7 @@ def test_a_plan_cannot_lock_amounts_that_a_locked_paragraph_changes(db_session, 
     assert "1 500 000" in shown
     assert "blir 1 000 000" not in shown
     with pytest.raises(DomainError, match=r"budget\.amended"):
-        adopting.hold_open_version(db_session, actor=cycle.office(world), year=2018)
+        proposal.hold_open_version(db_session, actor=cycle.office(world), year=2018)
     sitting.sign()
 
     assert sitting.read_effect() == (1_500_000, [1_500_000, 2_500_000])

@@ -8,12 +8,12 @@ from app.association.register.domain import AgendaMatter
 from app.decisions.matters.services.audit import list_findings
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
-from app.finance.budget.services import adopting, outside
+from app.finance.budget.services import outside, proposal
 from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.services import put_case_on_agenda
 from app.reporting.annual_report.domain import PaperKind
-from app.reporting.annual_report.services import adopting as plans
+from app.reporting.annual_report.services import adoption as plans
 from tests.factories import cycle, year_documents
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, Sitting, hold
@@ -127,7 +127,7 @@ def test_no_new_version_is_begun_until_the_adopted_one_is_revoked(db_session, wo
 def test_the_adopted_version_stands_when_a_rejected_one_is_deleted(db_session, world, sitting, next_meeting, sit_again):
     sitting.attest()
     revision = drafting.create_draft(db_session, actor=cycle.office(world), year=2018)
-    adopting.propose_budget(**as_office(sitting), budget=revision, meeting_id=next_meeting.id)
+    proposal.propose_budget(**as_office(sitting), budget=revision, meeting_id=next_meeting.id)
     again = sit_again(sitting.case_id)
     lock_rejection(again)
     again.sign()

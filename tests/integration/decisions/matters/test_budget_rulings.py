@@ -22,15 +22,15 @@ from app.finance.books.domain.lines import StatementSection
 from app.finance.budget import documents
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
-from app.finance.budget.domain.amending import compute_digest
+from app.finance.budget.domain.amendments import compute_digest
+from app.finance.budget.domain.contribution_shares import Basis
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.domain.sharing import Basis
-from app.finance.budget.services import adopting, comparing, contributing, effects
+from app.finance.budget.services import annex_comparison, contributions, effects, proposal
 from app.funding.figures.services import store_as_word
 from app.funding.rulings.queries import frame as frames
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Annex
-from app.meetings.minutes.domain import questions
+from app.meetings.minutes.domain.voting import question_results
 from app.meetings.minutes.queries import find_current_version
 from tests.factories import board, cycle, decisions, earlier_release, immediately
 from tests.factories.meetings import create_meeting
@@ -63,7 +63,7 @@ def write_draft(session, world):
 def propose(session, world):
     budget, meeting = write_draft(session, world), create_meeting(session, world)
     version = budgets.find_budget_year(session, 2018).version_id
-    adopting.propose_budget(session, actor=cycle.office(world), budget=budget, version=version, meeting_id=meeting.id)
+    proposal.propose_budget(session, actor=cycle.office(world), budget=budget, version=version, meeting_id=meeting.id)
     return budget, meeting
 
 
@@ -200,7 +200,7 @@ def test_minutes_that_were_locked_with_a_winner_left_out_keep_their_decision_and
     db_session, world, sitting
 ):
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(questions, "map_unmet", lambda *_: {})
+        patch.setattr(question_results, "map_unmet", lambda *_: {})
         approve(sitting, {OPEN: "600 000"})
         approve(sitting, {TEAMS: "2 500 000"})
         sitting.save(do="annex")
@@ -209,7 +209,7 @@ def test_minutes_that_were_locked_with_a_winner_left_out_keep_their_decision_and
         immediately.sign(db_session, find_current_version(db_session, sitting.meeting.id), user)
 
     assert sitting.read_effect() == (1_000_000, [1_000_000, 2_500_000])
-    assert questions.list_pending(sitting.facts, sitting.paragraph) == []
+    assert question_results.list_pending(sitting.facts, sitting.paragraph) == []
     assert ["utan att ställas mot varandra" in each.sentence for each in list_violations(db_session)] == [True]
 
 
@@ -325,7 +325,7 @@ def upgraded(db_session, world, as_user):
     budget.state = BudgetState.PROPOSED
     budget.digest_at_upgrade = compute_digest(budgets.load_plan(db_session, budget), budget.comment)
     where = {"version": budgets.find_budget_year(db_session, 2018).version_id, "meeting_id": meeting.id}
-    adopting.propose_budget(db_session, actor=cycle.office(world), budget=budget, **where)
+    proposal.propose_budget(db_session, actor=cycle.office(world), budget=budget, **where)
     sitting = BudgetSitting(db_session, world, as_user(world.director), budget, hold(db_session, world, meeting))
     sums = [[("individual", kronor * KR)] for kronor in (4_000_000, 3_800_000, 3_600_000)]
     assert sitting.paragraph.ruling.version == f"1:{crc32(repr(sums).encode())}"
@@ -363,10 +363,10 @@ def test_the_lock_warns_of_an_amendment_that_leaves_a_members_contribution(db_se
     actor, budget, meeting = cycle.office(world), write_draft(db_session, world), create_meeting(db_session, world)
     kommuner = [each for each in budgets.list_members(db_session, 2018) if each.party_type is PartyType.MUNICIPALITY]
     key = {"basis": Basis.INHABITANTS, "keys": {member.id: 1000 for member in kommuner}}
-    contributing.split_contributions(db_session, actor=actor, year=2018, version=0, ore=4_000_000 * KR, **key)
+    contributions.split_contributions(db_session, actor=actor, year=2018, version=0, ore=4_000_000 * KR, **key)
     db_session.flush()
     version = budgets.find_budget_year(db_session, 2018).version_id
-    adopting.propose_budget(db_session, actor=actor, budget=budget, version=version, meeting_id=meeting.id)
+    proposal.propose_budget(db_session, actor=actor, budget=budget, version=version, meeting_id=meeting.id)
     sitting = BudgetSitting(db_session, world, office, budget, hold(db_session, world, meeting))
     assert "beslutade bidraget" not in office.get(f"{sitting.home}/las").words
 
@@ -403,7 +403,7 @@ def test_a_ruling_that_empties_the_budget_or_names_an_unknown_amount_is_refused(
 
 def test_a_version_that_a_plan_holds_is_neither_amended_nor_unlocked_by_its_own_paragraph(db_session, world):
     matter = propose_matter(db_session, world)
-    adopting.hold_open_version(db_session, actor=None, year=2018)
+    proposal.hold_open_version(db_session, actor=None, year=2018)
     rejection = matter.build_ruling(Verdict.REJECT, {})
 
     with pytest.raises(DomainError, match=r"budget\.held"):
@@ -456,6 +456,6 @@ def test_a_line_that_is_renamed_after_the_decision_still_agrees_with_the_annex(d
     books.rename_line(db_session, actor=actor, own_line=book_queries.list_own_lines(db_session)[0], name="Tolkning")
     db_session.flush()
 
-    assert comparing.compare_with_annexes(db_session, budget, [annex.data]) == ""
+    assert annex_comparison.compare_with_annexes(db_session, budget, [annex.data]) == ""
     budget.lines[0].ore += KR
-    assert comparing.compare_with_annexes(db_session, budget, [annex.data]).endswith("”Tolkning” och ”Tolkar”.")
+    assert annex_comparison.compare_with_annexes(db_session, budget, [annex.data]).endswith("”Tolkning” och ”Tolkar”.")

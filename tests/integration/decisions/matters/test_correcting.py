@@ -11,7 +11,7 @@ from app.association.register.domain.rulings import Verdict
 from app.decisions.matters import queries
 from app.decisions.matters.services import find_matter, gate
 from app.decisions.matters.services.audit import list_findings
-from app.decisions.matters.services.signed import check_correction
+from app.decisions.matters.services.signed_paragraphs import check_correction
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.services import outside
 from app.funding.applications.domain import DecisionKind
@@ -22,7 +22,7 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.corrections.models import Correction
 from app.meetings.corrections.services import list_correctable_verdicts
 from app.meetings.minutes.models import Paragraph
@@ -233,10 +233,11 @@ def test_an_amount_is_corrected_by_the_chair_and_a_justerare(db_session, world, 
 
     meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
     notification = {"reason": WaitingReason.NOTIFICATION, "kind": ItemKind.NOTIFICATION, "heading": "Hyresavtal"}
-    delegated = waiting.enqueue_matter(db_session, actor=None, body_id=world.board.id, **notification)
+    delegated = waiting_matters.enqueue_matter(db_session, actor=None, body_id=world.board.id, **notification)
     db_session.flush()
     items = [
-        waiting.take_up_matter(db_session, actor=None, meeting=meeting, waiting_id=m.id) for m in (delegated, reported)
+        waiting_matters.take_up_matter(db_session, actor=None, meeting=meeting, waiting_id=m.id)
+        for m in (delegated, reported)
     ]
     assert [item.heading for item in items] == ["Anmälan av beslut på delegation", "Anmälan av rättelser"]
     before, after = " ".join(items[1].background.split()).split("ska rätteligen vara")

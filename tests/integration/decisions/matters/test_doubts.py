@@ -19,7 +19,7 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments import queries as payment_queries
 from app.funding.payments.domain import RequestState
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as klubba_clock
 from app.kernel.core.errors import DomainError
@@ -136,7 +136,7 @@ def test_a_listed_payment_is_not_to_be_paid_during_a_stay_but_can_be_recorded(ca
     assert "finns kvar, men inget betalas ut tills vidare" in case.browser.get(account).words
     assert case.page in case.list_links(account)
     with pytest.raises(DomainError, match=r"payment\.only_in_doubt"):
-        requesting.mark_list_paid(
+        requests.mark_list_paid(
             case.session, actor=case.office.actor, listed=request.payment.listed, day=klubba_clock.today()
         )
     case.session.rollback()

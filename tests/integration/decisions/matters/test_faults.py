@@ -15,18 +15,18 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services.agenda import add_item, edit_item, remove_item
+from app.meetings.agenda.services.items.agenda import add_item, edit_item, remove_item
 from app.meetings.minutes import exchange
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.drafts import RULING_KEY
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import set_ruling
-from app.meetings.minutes.services.outcomes import approve_decision
+from app.meetings.minutes.services.decision.outcomes import approve_decision
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting, send_summons
@@ -73,7 +73,7 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
     request = RequestContent({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
     actor = cycle.office(world)
     with pytest.raises(DomainError, match="over_line"):
-        requesting.save_request(db_session, actor=actor, initiative=initiative, version=0, content_entered=request)
+        requests.save_request(db_session, actor=actor, initiative=initiative, version=0, content_entered=request)
 
 
 def test_an_amendment_needs_its_amounts_which_are_granted_when_it_wins(application, sitting):

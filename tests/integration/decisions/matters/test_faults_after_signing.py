@@ -7,7 +7,7 @@ import pytest
 
 from app.association.organisation.domain import BodyKind
 from app.decisions.matters import queries as matters
-from app.decisions.matters.services import stating
+from app.decisions.matters.services import late_rulings
 from app.decisions.matters.services.audit import list_findings
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
@@ -20,8 +20,8 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.queries.agenda import list_removal_entries
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.queries.items.agenda import list_removal_entries
+from app.meetings.agenda.services.items import agenda
 from tests.factories import board, cycle, earlier_release
 from tests.factories.decisions import countersign_correction, propose_correction, state_and_confirm
 from tests.factories.meetings import create_meeting
@@ -333,11 +333,11 @@ def test_a_rattelse_of_a_paragraph_in_text_overtakes_a_statement_and_is_no_findi
     where = {"actor": cycle.office(world), "case_id": waiting.case_id, "record_id": waiting.decision_record_id}
     for ruling, code in ((None, "matter.in_effect"), (in_full, "matter.same_ruling")):
         with pytest.raises(DomainError, match=code):
-            stating.state_ruling(db_session, ruling=ruling, **where)
+            late_rulings.state_ruling(db_session, ruling=ruling, **where)
     with pytest.raises(NotFound):
-        stating.state_ruling(db_session, ruling=in_part, **where | {"record_id": 4711})
+        late_rulings.state_ruling(db_session, ruling=in_part, **where | {"record_id": 4711})
     assert matters.list_unconfirmed(db_session) == []
-    stating.state_ruling(db_session, ruling=in_part, **where)
+    late_rulings.state_ruling(db_session, ruling=in_part, **where)
     meeting, number = agenda_queries.get_meeting_on(db_session, HELD_ON), int(waiting.paragraph_label.split()[-1])
 
     sha256 = propose_correction(db_session, world, meeting, number, in_part)

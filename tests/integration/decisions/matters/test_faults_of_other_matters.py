@@ -10,18 +10,18 @@ from app.association.register.domain.rulings import Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.assignments import services as assigning
 from app.decisions.matters.services import find_matter, gate
-from app.decisions.matters.services.signed import check_correction
+from app.decisions.matters.services.signed_paragraphs import check_correction
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import adopting as budget_adopting
+from app.finance.budget.services import proposal
 from app.funding.rulings.queries import frame as frames
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.models import Paragraph
 from app.reporting.annual_report.domain import DocumentState
-from app.reporting.annual_report.services import adopting as document_adopting
+from app.reporting.annual_report.services import adoption
 from tests.factories import cycle, immediately, year_documents
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import KR, Sitting, hold
@@ -41,7 +41,7 @@ def hold_on_budget(session, world):
     where = {"actor": actor, "budget": budget}
     drafting.save_draft(session, version=year.version_id, amounts=amounts, **where)
     session.flush()
-    budget_adopting.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **where)
+    proposal.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **where)
     return budget, hold(session, world, meeting)
 
 
@@ -85,7 +85,7 @@ def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on
 def hold_on_report(session, world):
     report, meeting = (year_documents.create_frozen_report(session, world), create_meeting(session, world))
     where = {"document_id": report.id, "meeting_id": meeting.id}
-    document_adopting.place_on_agenda(session, actor=cycle.office(world), **where)
+    adoption.place_on_agenda(session, actor=cycle.office(world), **where)
     return report, hold(session, world, meeting)
 
 
@@ -117,7 +117,9 @@ def hold_on_assignment(session, world):
     cycle.freeze_and_sign(session, world, first)
     assigning.queue_due_commissions(session)
     meeting = create_meeting(session, world)
-    waiting.take_up_matter(session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id)
+    waiting_matters.take_up_matter(
+        session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id
+    )
     return assignment, hold(session, world, meeting)
 
 

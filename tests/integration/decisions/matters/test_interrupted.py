@@ -7,10 +7,18 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.rulings.queries import find_treatment_day
 from app.funding.rulings.queries.agenda import list_placements
 from app.funding.rulings.queries.extracts import list_decision_letters
-from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
 from app.meetings.minutes.domain.terms import ChangeKind
-from app.meetings.minutes.services import adjourning, changes, freezing, not_held, redating, taking_back, untreated
-from app.meetings.minutes.services.session import set_times
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.lifecycle import (
+    adjournment_days,
+    date_correction,
+    lost_quorum,
+    not_held,
+    undo_opening,
+)
+from app.meetings.minutes.services.lifecycle.open_and_close import set_times
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import board, cycle, meetings
 from tests.factories.people import create_person
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -26,8 +34,8 @@ def go_to_after(sitting, clock, days: int) -> None:
 
 def test_application_stays_on_the_agenda_through_a_new_day_and_taking_back(sitting, application, clock) -> None:
     go_to_after(sitting, clock, 2)
-    act(sitting, redating.correct_day, held_on=sitting.meeting.held_on - timedelta(days=1))
-    act(sitting, taking_back.take_back_opening, nothing_decided=True)
+    act(sitting, date_correction.correct_day, held_on=sitting.meeting.held_on - timedelta(days=1))
+    act(sitting, undo_opening.take_back_opening, nothing_decided=True)
     assert application.state is ApplicationState.ON_AGENDA
     assert len(list_placements(sitting.session, sitting.meeting.id)) == 1
 
@@ -44,8 +52,8 @@ def test_untreated_application_is_not_granted_and_waits(sitting, application) ->
     span = {"from_paragraph_id": sitting.paragraph.id, "to_paragraph_id": None}
     for person in sitting.facts.attendees:
         if person.seated and not (person.chairs or person.attests):
-            act(sitting, changes.add_change, attendance_id=person.id, kind=ChangeKind.ABSENT, **span)
-    act(sitting, untreated.leave_untreated, from_paragraph_id=sitting.paragraph.id)
+            act(sitting, presence_changes.add_change, attendance_id=person.id, kind=ChangeKind.ABSENT, **span)
+    act(sitting, lost_quorum.leave_untreated, from_paragraph_id=sitting.paragraph.id)
     cycle.freeze_and_sign(sitting.session, sitting.world, sitting.meeting)
     assert (application.state, application.decided_on) == (ApplicationState.READY_FOR_BOARD, None)
     assert list_findings(sitting.session) == []
@@ -56,8 +64,8 @@ def test_application_is_decided_on_the_day_of_resumption(sitting, application, c
     resumed = first_day + timedelta(days=7)
     go_to_after(sitting, clock, 8)
     times = {"starts_on": first_day, "starts_at": time(12), "resumes_on": resumed, "resumes_at": time(9)}
-    act(sitting, adjourning.adjourn_to_day, first_paragraph_id=sitting.paragraph.id, **times)
-    codes = {problem.code for problem in freezing.list_freezing_problems(sitting.session, sitting.facts)}
+    act(sitting, adjournment_days.adjourn_to_day, first_paragraph_id=sitting.paragraph.id, **times)
+    codes = {problem.code for problem in minutes_lock.list_freezing_problems(sitting.session, sitting.facts)}
     assert {"freeze.closed_before_resumed", "freeze.early_attestation"} <= codes
     act(sitting, set_times, opened_at=None, closed_at=time(10), closed_on=resumed, place="")
     cycle.freeze_and_sign(sitting.session, sitting.world, sitting.meeting)
@@ -85,7 +93,7 @@ def test_applicant_is_told_the_day_that_the_application_is_adjourned_to(db_sessi
     def count_notices() -> int:
         return sum("tas upp vid sammanträdet den" in email.body for email in outbox())
 
-    row = act(sitting, adjourning.adjourn_to_day, **days, first_paragraph_id=paragraphs[own.place].id)
+    row = act(sitting, adjournment_days.adjourn_to_day, **days, first_paragraph_id=paragraphs[own.place].id)
     assert (count_notices(), find_treatment_day(sitting.session, application)) == (0, held_on)
-    act(sitting, adjourning.adjourn_to_day, **days, first_paragraph_id=own.id, replaces_id=row.id)
+    act(sitting, adjournment_days.adjourn_to_day, **days, first_paragraph_id=own.id, replaces_id=row.id)
     assert (count_notices(), find_treatment_day(sitting.session, application)) == (1, resumes_on)

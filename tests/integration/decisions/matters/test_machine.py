@@ -18,14 +18,14 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_stat
 from app.decisions.assignments import services as assignments
 from app.decisions.public_minutes import services as public_minutes
 from app.funding.ledger import queries as ledger
-from app.funding.payments.services import revising
-from app.funding.preparation.services.matter import ApplicationMatter
+from app.funding.payments.services import revisions
+from app.funding.preparation.services.board.matter import ApplicationMatter
 from app.funding.rulings import documents
 from app.funding.rulings.services import decisions
 from app.kernel.http.forms import EditForm
 from app.meetings.agenda import services as agenda
-from app.meetings.minutes.domain import decision, decision_checks
-from app.meetings.minutes.services import rulings
+from app.meetings.minutes.domain.decision import decision, decision_checks
+from app.meetings.minutes.services.decision import rulings
 from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.checks import DATED_STAGES
 from tests.integration.decisions.matters.model import BrokenInvariant
@@ -171,7 +171,7 @@ REVOKED = ["reconsider", "send", "hold", ("enter_ruling", {"percent": 0}), "conf
 FELL = ["reconsider", "send", "hold", ("enter_ruling", {"percent": 40}), ("move", {"kind": "rejection"}), "vote"]
 PLANTED = [
     ("I1", (decisions, "apply_ruling", apply_another_amount), [("propose", {"percent": 80}), *SIGNED[1:]]),
-    ("I2", (revising, "_update_claim", do_nothing), [*PAID, ("correct", {"percent": 20})]),
+    ("I2", (revisions, "_update_claim", do_nothing), [*PAID, ("correct", {"percent": 20})]),
     ("I3", (ApplicationMatter, "on_revised", do_nothing), [*SIGNED, *REVOKED]),
     ("I4", (decision, "_apply_motions", do_nothing), [*HELD, "move", "vote", "lock"]),
     ("I5", (decision_checks, "_question_problems", do_nothing), [*HELD, "move", "find", "withdraw_motion", "lock"]),

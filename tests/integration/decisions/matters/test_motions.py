@@ -9,14 +9,14 @@ from app.documents.files import services as files
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.applications.domain import ApplicationOutcome
-from app.funding.casework.services import amending
-from app.meetings.minutes.domain.acts import build_deliberation_context, reservation_sentences
-from app.meetings.minutes.domain.drafts import RULING_KEY
-from app.meetings.minutes.domain.leading import build_chair_prompt
-from app.meetings.minutes.domain.motions import motion_sentences, to_genitive
+from app.funding.casework.services import amendments
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
+from app.meetings.minutes.domain.room.chair_script import build_chair_prompt
+from app.meetings.minutes.domain.voting.deliberation_text import build_deliberation_context, reservation_sentences
+from app.meetings.minutes.domain.voting.motions import motion_sentences, to_genitive
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import find_current_version
-from app.meetings.minutes.services import outcomes
+from app.meetings.minutes.services.decision import outcomes
 from tests.factories import cycle
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, TODAY, grant
 
@@ -203,7 +203,7 @@ def test_a_corrected_name_reaches_an_amendment_and_leaves_a_condition_as_it_was(
     sitting.amend(100_000)
     condition = sitting.paragraph.deliberation.motions[0].ruling
 
-    amending.correct_name(db_session, actor=cycle.office(world), application_id=application.id, name="Nya vägar")
+    amendments.correct_name(db_session, actor=cycle.office(world), application_id=application.id, name="Nya vägar")
 
     addition, amendment = sitting.paragraph.deliberation.motions
     assert addition.ruling == condition

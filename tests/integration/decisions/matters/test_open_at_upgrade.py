@@ -5,7 +5,7 @@ import pytest
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings import queries as rulings
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services.decisions import write_clauses
+from app.meetings.minutes.services.decision.decision_clauses import write_clauses
 from tests.factories import board
 from tests.integration.decisions.matters.sitting import KR, YEARS, grant, hold
 from tests.support.snapshots import snapshot

@@ -6,9 +6,10 @@ from random import Random
 
 import pytest
 
-from app.finance.budget.domain import amending
-from app.meetings.minutes.domain import decision, decision_checks, questions, unprinted
-from app.meetings.minutes.services import ruling_annex
+from app.finance.budget.domain import amendments
+from app.meetings.minutes.domain.decision import decision, decision_checks
+from app.meetings.minutes.domain.voting import omitted_motions, question_results
+from app.meetings.minutes.services.decision import ruling_annex
 from tests.integration.decisions.matters.actions import ACTIONS
 from tests.integration.decisions.matters.model import BrokenInvariant
 from tests.integration.decisions.matters.office import Office, create_association
@@ -26,20 +27,24 @@ def demand_the_proposal(paragraph, *_):
 
 
 PLANTED = {
-    "the proposal returns": ("I14", (questions, "_find_loss", do_nothing), WINS_AND_FALLS),
+    "the proposal returns": ("I14", (question_results, "_find_loss", do_nothing), WINS_AND_FALLS),
     "advice in a circle": ("I15", (decision_checks, "_ruling_conflicts", demand_the_proposal), HELD),
     "an amendment in words": (
         "I16",
         (decision_checks, "_changes_nothing", do_nothing),
         [*HELD, ("move", {"percent": 100}), "find"],
     ),
-    "a proviso": ("I16", (unprinted, "list_unprinted_motions", lambda *_, **__: ()), [*HELD, "approve_with_proviso"]),
+    "a proviso": (
+        "I16",
+        (omitted_motions, "list_unprinted_motions", lambda *_, **__: ()),
+        [*HELD, "approve_with_proviso"],
+    ),
     "a condition": (
         "I17",
         (decision._Parts, "add_conditions", do_nothing),
         [*HELD, "move_condition", ("find", {"second_wins": False})],
     ),
-    "a version of sums": ("I1", (amending, "compute_digest", lambda *_: ""), [*BUDGET, "move_within_line"]),
+    "a version of sums": ("I1", (amendments, "compute_digest", lambda *_: ""), [*BUDGET, "move_within_line"]),
     "an old annex": ("I1", (ruling_annex, "describe_fault", do_nothing), [*BUDGET, "amend_budget", "find"]),
 }
 

@@ -2,10 +2,11 @@
 
 import pytest
 
-from app.decisions.matters.services import find_matter, stating
+from app.decisions.matters.services import find_matter, late_rulings
 from app.decisions.matters.services.audit import list_findings, store_findings
 from app.meetings.minutes import forms, queries
-from app.meetings.minutes.services import access, rulings
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.decision import rulings
 from tests.factories import board, cycle
 from tests.factories.people import actor_for
 from tests.integration.decisions.matters.office import Office, create_association
@@ -82,8 +83,8 @@ def test_the_audit_finds_a_stored_one_and_two_people_restore_the_grant(db_sessio
     store_findings(db_session, [finding])
     db_session.flush()
     where = {"case_id": application.case_id, "record_id": application.decision_record_id}
-    stated = stating.state_ruling(db_session, actor=office.actor, ruling=earlier, **where)
-    stating.confirm_ruling(db_session, actor=actor_for(office.world.chair), ruling_id=stated.id, **where)
+    stated = late_rulings.state_ruling(db_session, actor=office.actor, ruling=earlier, **where)
+    late_rulings.confirm_ruling(db_session, actor=actor_for(office.world.chair), ruling_id=stated.id, **where)
     db_session.commit()
 
     assert (list_amounts(db_session, application), list_findings(db_session)) == ([600_000, 600_000], [])

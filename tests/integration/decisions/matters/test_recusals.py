@@ -24,10 +24,11 @@ from app.funding.payments.models import PaymentRequest
 from app.funding.rulings.documents import get_office_signatory
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import Outcome, Ruling
-from app.meetings.minutes.services import changes
+from app.meetings.minutes.services.attendance import presence_changes
 from tests.factories import board, cycle
 from tests.factories.economy import create_financed_initiative
 from tests.factories.meetings import create_meeting
@@ -52,7 +53,7 @@ def open_on(session, world, case_id, day=HELD):
     """Open a meeting with a § on the case, and return both."""
     meeting = create_meeting(session, world, held_on=day)
     item = agenda.add_item(session, actor=cycle.office(world), meeting=meeting, heading="Ärendet", case_id=case_id)
-    summoning.send_summons(session, actor=cycle.office(world), meeting=meeting, after_version=0, late_accepted=True)
+    send_summons.send_summons(session, actor=cycle.office(world), meeting=meeting, after_version=0, late_accepted=True)
     cycle.open_with_duties(session, world, meeting)
     return meeting, next(row for row in minutes.list_paragraphs(session, meeting.id) if row.agenda_item_id == item.id)
 
@@ -60,7 +61,7 @@ def open_on(session, world, case_id, day=HELD):
 def recuse(session, world, case_id, user, day=HELD, **values):
     meeting, paragraph = open_on(session, world, case_id, day)
     attendees = cycle.load_minutes_facts(session, meeting).attendees
-    changes.recuse(
+    presence_changes.recuse(
         session,
         actor=cycle.office(world),
         meeting=meeting,

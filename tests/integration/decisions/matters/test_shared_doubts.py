@@ -18,8 +18,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import changes
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
 from tests.factories import board, cycle, grants
 from tests.factories.decisions import countersign_correction
 from tests.factories.grants import find_last_application, import_grant, sign_in_words
@@ -64,7 +64,7 @@ def test_a_person_who_was_recused_in_the_paragraph_cannot_confirm(db_session, wo
     attendees = cycle.load_minutes_facts(db_session, meeting).attendees
     attendance_id = next(row.id for row in attendees if row.person_id == recused.person_id)
     span = {"from_paragraph_id": paragraph.id, "to_paragraph_id": paragraph.id}
-    changes.recuse(db_session, attendance_id=attendance_id, **span, **about)
+    presence_changes.recuse(db_session, attendance_id=attendance_id, **span, **about)
     cycle.read_every_decision(db_session, world, meeting)
     close_meeting(db_session, closed_at=time(14), **about)
     cycle.freeze_and_sign(db_session, world, meeting)

@@ -8,13 +8,13 @@ from app.association.register.services.cases import open_case
 from app.decisions.matters.queries import list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.routes import list_tasks
-from app.decisions.matters.services import audit, stating, unruled
+from app.decisions.matters.services import audit, late_rulings, missing_rulings
 from app.funding.applications.domain import ApplicationState
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import build_letter_context
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain.terms import Severity
-from app.meetings.minutes.services import rulings
+from app.meetings.minutes.services.decision import rulings
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.integration.decisions.matters.test_at_the_table import add_at_the_table, list_problems
@@ -44,9 +44,9 @@ def state_from_finding(session, world, application, paragraph):
     """Link the § to the application and state a full grant; return the arguments that confirm it."""
     actor = cycle.office(world)
     (finding,) = (row for row in list_open(session) if row.case_id == application.case_id)
-    unruled.link_paragraph(session, actor=actor, key=finding.key)
+    missing_rulings.link_paragraph(session, actor=actor, key=finding.key)
     ids = {"case_id": application.case_id, "record_id": paragraph.record_id}
-    stated = stating.state_ruling(session, actor=actor, ruling=board.build_ruling(session, application), **ids)
+    stated = late_rulings.state_ruling(session, actor=actor, ruling=board.build_ruling(session, application), **ids)
     return ids | {"ruling_id": stated.id}
 
 
@@ -57,7 +57,7 @@ def test_carrying_out_one_decision_leaves_the_other_findings_and_quotes_only_its
     keys = {row.case_id: row.key for row in list_open(db_session)}
 
     stated = state_from_finding(db_session, world, first, paragraph)
-    stating.confirm_ruling(db_session, actor=actor_of(db_session, world.chair), **stated)
+    late_rulings.confirm_ruling(db_session, actor=actor_of(db_session, world.chair), **stated)
 
     assert [finding.key for finding in audit.list_findings(db_session)] == [keys[second.case_id]]
     assert list_letter_clauses(db_session, first) == list(board.build_ruling(db_session, first).clauses)
@@ -115,13 +115,13 @@ def test_a_recused_person_neither_states_nor_confirms_a_ruling(db_session, world
     cycle.freeze_and_sign(db_session, world, meeting)
     stated = state_from_finding(db_session, world, application, paragraph)
     (row,) = list_unconfirmed(db_session)
-    assert stating.may_confirm(db_session, chair, row)
+    assert late_rulings.may_confirm(db_session, chair, row)
 
     recuse(db_session, world, application.case_id, world.chair, day=date(2017, 3, 24))
 
     assert list_tasks(db_session, chair, date(2017, 3, 24)) == []
     with pytest.raises(DomainError, match=r"recusal\.recorded"):
-        stating.confirm_ruling(db_session, actor=chair, **stated)
+        late_rulings.confirm_ruling(db_session, actor=chair, **stated)
     with pytest.raises(DomainError, match=r"recusal\.recorded"):
-        stating.state_ruling(db_session, actor=chair, case_id=row.case_id, record_id=row.record_id, ruling=None)
+        late_rulings.state_ruling(db_session, actor=chair, case_id=row.case_id, record_id=row.record_id, ruling=None)
     assert application.granted_ore is None

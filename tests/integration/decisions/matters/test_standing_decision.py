@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting

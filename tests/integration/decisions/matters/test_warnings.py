@@ -5,14 +5,14 @@ from datetime import time
 import pytest
 
 from app.funding.applications.queries import find_section_row
-from app.funding.preparation.services import agenda
+from app.funding.preparation.services.board import agenda
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.services import frame
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries.agenda import list_removal_entries
-from app.meetings.agenda.services import restoring
+from app.meetings.agenda.queries.items.agenda import list_removal_entries
+from app.meetings.agenda.services.items import restore_item
 from app.meetings.minutes.services import access
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
 from tests.factories import board, cycle
 from tests.integration.decisions.matters.sitting import KR, Sitting, grant, hold
 
@@ -74,4 +74,4 @@ def test_a_completion_is_refused_before_its_form_and_an_outgrown_proposal_return
         agenda.put_on_agenda(db_session, actor=actor, application_id=application.id, meeting_id=meeting.id)
     entry = list_removal_entries(db_session, meeting.id)[0]
     with pytest.raises(DomainError, match=r"agenda\.proposal_outdated"):
-        restoring.restore_removed(db_session, actor=actor, meeting=meeting, entry_id=entry.id)
+        restore_item.restore_removed(db_session, actor=actor, meeting=meeting, entry_id=entry.id)

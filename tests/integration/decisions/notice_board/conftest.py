@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.decisions.notice_board.services.proving import Window
+from app.decisions.notice_board.services.proofs import Window
 from tests.factories.people import create_notice_board
 from tests.integration.after_the_meeting import own_board_world as world
 

@@ -7,7 +7,7 @@ from sqlalchemy import insert, select, update
 from app.association.register.models import Record
 from app.decisions.notice_board import queries, services
 from app.decisions.notice_board.models import BoardWatch, Posting
-from app.decisions.notice_board.services import proving
+from app.decisions.notice_board.services import proofs
 from tests.factories import cycle
 from tests.integration.decisions.notice_board.test_posting_kept import is_rejected_by_database
 
@@ -35,7 +35,7 @@ def test_rule_k20_a_notice_comes_down_with_its_record_and_no_second_proof(db_ses
     posting = get_digital_posting(db_session, meeting)
     assert (posting.broken_at, posting.down_on) == (None, date(2016, 12, 13))
     clock.stop("2017-02-01T10:00")
-    display = proving.load_display_record(db_session, posting)
+    display = proofs.load_display_record(db_session, posting)
     assert display.sentence == "Visad 22 dagar av 22, längsta uppehåll 3 timmar 20 minuter."
     contents = db_session.scalars(select(Record.content).where(Record.content.startswith("Bevis")))
     assert list(contents) == ["Bevis om anslag §§ 1–8"]
@@ -121,7 +121,7 @@ def test_rule_k20_watch_spans_can_only_grow(db_session, world, clock):
 
 def test_rule_k20_longest_pause_between_probes_is_stored(db_session, world, clock):
     for minutes in (0, 5, 6, 15, 40):
-        proving.record_seen(db_session, at=cycle.AFTERNOON + timedelta(minutes=minutes))
+        proofs.record_seen(db_session, at=cycle.AFTERNOON + timedelta(minutes=minutes))
 
     rows = db_session.scalars(select(BoardWatch).order_by(BoardWatch.id)).all()
     assert [row.longest_pause for row in rows] == [600, 0]

@@ -9,7 +9,7 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.todo import tasks
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, immediately
 
 DAY = "/sammantraden/2016-11-18"
@@ -41,7 +41,7 @@ def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(d
 def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(db_session, world, immediate_paragraph, clock):
     meeting, paragraph_id = immediate_paragraph
     clock.stop("2016-11-23T09:00")
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
     db_session.flush()
@@ -104,7 +104,7 @@ def test_rule_imm_the_meetings_page_tells_the_two_notices_apart(
     db_session, world, physical, immediate_paragraph, as_user
 ):
     meeting, _ = immediate_paragraph
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 

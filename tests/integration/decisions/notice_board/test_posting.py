@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.association.register.models import Record
 from app.decisions.notice_board import queries, services
-from app.decisions.notice_board.services import proving
+from app.decisions.notice_board.services import proofs
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from app.meetings.agenda.domain import MeetingState
@@ -99,12 +99,12 @@ def test_the_command_line_gives_the_newest_proof(db_session, world):
     draft = cycle.create_closed_meeting(db_session, world, date(2016, 12, 9))
     db_session.flush()
 
-    proof = proving.render_proof(db_session, meeting.held_on, None)
+    proof = proofs.render_proof(db_session, meeting.held_on, None)
 
     assert proof.filename == "anslagsbevis-2016-11-18.docx"
     assert proof.rendered.content.startswith(b"PK")
     with pytest.raises(DomainError) as refused:
-        proving.render_proof(db_session, draft.held_on, None)
+        proofs.render_proof(db_session, draft.held_on, None)
     assert refused.value.code == "posting.nothing_posted"
 
 

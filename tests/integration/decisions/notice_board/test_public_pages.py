@@ -7,11 +7,11 @@ from sqlalchemy import select
 
 from app.decisions.notice_board import queries, services
 from app.documents.files import services as files
-from app.meetings.agenda.services.planning import edit_meeting
-from app.meetings.agenda.services.summoning import cancel_meeting
+from app.meetings.agenda.services.meeting.planning import edit_meeting
+from app.meetings.agenda.services.summons.send_summons import cancel_meeting
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.models import Minutes
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import create_notice_board
 
@@ -63,7 +63,7 @@ def test_minutes_notice_and_proof_show_both_days_of_a_meeting(db_session, world,
     meeting = cycle.create_closed_meeting(db_session, world)
     minutes = db_session.scalars(select(Minutes).where(Minutes.meeting_id == meeting.id)).one()
     minutes.closed_on = date(2016, 11, 19)
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 

@@ -13,7 +13,7 @@ from werkzeug.wrappers import Response
 
 from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.routes.public import get_window
-from app.decisions.notice_board.services import proving
+from app.decisions.notice_board.services import proofs
 from app.kernel.database import db
 from tests.factories import cycle
 from tests.factories.people import create_world
@@ -70,7 +70,7 @@ def test_rule_k20_probes_are_recorded_at_most_every_few_minutes(served, clock):
     with app.app_context():
         for minutes in (0, 1, 2, 2):
             clock.move(minutes=minutes)
-            proving.check_board(get_window())
+            proofs.check_board(get_window())
 
         assert list_spans() == [(begun, begun + timedelta(minutes=5))]
         assert get_window().out_of_reach_since is None
@@ -80,10 +80,10 @@ def test_rule_k20_a_server_that_cannot_reach_its_own_address_notes_what_it_shows
     with reserve_dead_port() as address:
         app, listening = served(address)
         with app.app_context():
-            proving.check_board(get_window())
+            proofs.check_board(get_window())
             assert list_spans() == []
 
-            proving.check_board(get_window(), listening)
+            proofs.check_board(get_window(), listening)
             assert len(list_spans()) == 1
             assert get_window().out_of_reach_since is not None
     assert "visade inte sina anslag" in caplog.text
@@ -94,7 +94,7 @@ def test_rule_k20_somebody_elses_page_at_the_address_says_nothing_of_the_board(s
     with serve_wsgi(answer) as other:
         app, listening = served(f"http://127.0.0.1:{other.server_port}")
         with app.app_context():
-            proving.check_board(get_window(), listening)
+            proofs.check_board(get_window(), listening)
             assert len(list_spans()) == 1
 
 
@@ -106,7 +106,7 @@ def test_rule_k20_an_address_that_keeps_the_board_from_the_public_is_not_noted(s
     with serve_wsgi(answer) as proxy:
         app, listening = served(f"http://127.0.0.1:{proxy.server_port}")
         with app.app_context():
-            proving.check_board(get_window(), listening)
+            proofs.check_board(get_window(), listening)
             assert list_spans() == []
 
 
@@ -117,11 +117,11 @@ def test_rule_k20_visitors_page_view_is_recorded_when_probes_fail(served, clock)
         assert "är justerat" in app.test_client().get("/anslagstavla").text
         clock.move(minutes=2)
         with app.app_context():
-            proving.check_board(get_window())
+            proofs.check_board(get_window())
             assert list_spans() == [(read_at, read_at)]
 
             clock.move(minutes=5)
-            proving.check_board(get_window())
+            proofs.check_board(get_window())
             assert list_spans() == [(read_at, read_at)]
 
 
@@ -129,7 +129,7 @@ def test_empty_board_is_not_probed(app, db_session, clock):
     create_world(db_session)
     db_session.commit()
 
-    proving.check_board(get_window())
+    proofs.check_board(get_window())
 
     assert list_spans() == []
     assert get_window().out_of_reach_since is None
@@ -138,7 +138,7 @@ def test_empty_board_is_not_probed(app, db_session, clock):
 def test_close_sightings_form_one_span_and_a_gap_starts_another(db_session, clock):
     start = clock.stop(cycle.AFTERNOON)
     for minutes in (0, 10, 25, 60, 65):
-        proving.record_seen(db_session, at=start + timedelta(minutes=minutes))
+        proofs.record_seen(db_session, at=start + timedelta(minutes=minutes))
 
     at = [start + timedelta(minutes=m) for m in (0, 25, 60, 65)]
     assert list_spans(db_session) == [(at[0], at[1]), (at[2], at[3])]
@@ -147,7 +147,7 @@ def test_close_sightings_form_one_span_and_a_gap_starts_another(db_session, cloc
 def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones(db_session, clock):
     start = clock.stop(cycle.AFTERNOON)
     for minutes in (0, 14 * 60, 5, 10):
-        proving.record_seen(db_session, at=start + timedelta(minutes=minutes))
+        proofs.record_seen(db_session, at=start + timedelta(minutes=minutes))
 
     ahead = start + timedelta(hours=14)
     assert list_spans(db_session) == [(start, start + timedelta(minutes=10)), (ahead, ahead)]
@@ -156,4 +156,4 @@ def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones
 def test_rule_k20_a_server_that_does_not_answer_itself_proves_nothing():
     with socket.socket() as silent:  # has its port, and does not listen
         silent.bind(("127.0.0.1", 0))
-        assert proving.probe_local_socket(silent, "https://klubba.example", [1]) is proving.ProbeResult.UNKNOWN
+        assert proofs.probe_local_socket(silent, "https://klubba.example", [1]) is proofs.ProbeResult.UNKNOWN

@@ -16,9 +16,11 @@ from app.decisions.own_duties.domain import Recurrence, Schedule, choose_agenda_
 from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services import drop_matter, summoning
+from app.meetings.agenda.services import drop_matter
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import freezing, outcomes
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, immediately
 from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses
 from tests.factories.leaving import list_handover_links
@@ -145,7 +147,7 @@ def test_the_waiting_matter_follows_the_meetings_and_the_duty(db_session, world,
     assert list_task_days(db_session, director, "2017-02-15") == ["2017-03-16"]
 
     take_up_first(office, march)
-    summoning.cancel_meeting(db_session, actor=director, meeting=march, reason="Snöstorm")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=march, reason="Snöstorm")
     services.queue_due_duties(db_session)
     send(office, f"{path}/andra", proposal="godkänna planen")
     waiting = [("2017-02-23", ["godkänna planen"])]
@@ -257,8 +259,8 @@ def test_a_duty_that_is_tabled_in_a_paragraph_signed_at_once_waits_once(db_sessi
     at = open_at(db_session, world, clock, meeting, HEADING)
     outcomes.set_outcome(db_session, **at, outcome=Outcome.TABLED)
     cycle.close(db_session, world, meeting)
-    freezing.declare_immediate(db_session, **at)
-    version = freezing.freeze_immediate(db_session, **at)
+    minutes_lock.declare_immediate(db_session, **at)
+    version = minutes_lock.freeze_immediate(db_session, **at)
 
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)

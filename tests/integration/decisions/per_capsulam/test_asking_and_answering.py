@@ -21,7 +21,7 @@ from app.kernel.database import audit_chain
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from tests.factories import board
@@ -291,12 +291,12 @@ def answer_yes_by_all(world, sent_question, submit_answer):
 def take_up(db_session, director, world):
     meeting = make.create_meeting(db_session, world)
     (row,) = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
-    item = waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=row.id)
+    item = waiting_matters.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=row.id)
     agenda_services.enqueue_matter(
         db_session, actor=director, body_id=world.board.id, reason="wished", kind="decision", heading="Annat"
     )
     wished = agenda_queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
-    waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
+    waiting_matters.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.summon_and_open(db_session, world, meeting)
     return meeting, item
 

@@ -6,7 +6,8 @@ from sqlalchemy.orm import Session
 from app.decisions.public_minutes import services as public_minutes
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.services import outcomes, writing
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.factories.people import World
 from tests.support.snapshots import snapshot
@@ -28,7 +29,7 @@ def draft_with_background(
     if doors:
         outcomes.set_closed_doors(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, closed=True)
         paragraph = cycle.load_minutes_facts(session, meeting).paragraphs[PLACE]
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         session,
         actor=actor,
         meeting=meeting,

@@ -4,7 +4,7 @@ from app.decisions.circulation.services.sensitivity import list_extract_findings
 from app.decisions.public_minutes.domain import Kind, Verdict
 from app.decisions.public_minutes.services import load_masking_review
 from app.meetings.minutes.domain.terms import Capacity
-from app.meetings.minutes.services import attendance
+from app.meetings.minutes.services.attendance import roll_call
 from tests.factories import cycle
 from tests.integration.decisions.public_minutes.minutes import PLACE, decide, draft_with_background
 
@@ -14,9 +14,7 @@ def test_the_guest_of_a_secret_paragraph_is_masked_with_the_title(db_session, wo
     paragraphs = cycle.load_minutes_facts(db_session, meeting).paragraphs
     for name, title, place in (("Sagolund", "psykiater", PLACE), ("Ytterström", "forskare", PLACE - 1)):
         guest = {"capacity": Capacity.GUEST, "given_name": "Siv", "family_name": name, "title": title}
-        attendance.add_person(
-            db_session, actor=office, meeting=meeting, from_paragraph_id=paragraphs[place].id, **guest
-        )
+        roll_call.add_person(db_session, actor=office, meeting=meeting, from_paragraph_id=paragraphs[place].id, **guest)
     cycle.freeze_and_sign(db_session, world, meeting)
     findings = load_masking_review(db_session, meeting.id).left
     assert [finding.text for finding in findings if finding.kind is Kind.PERSONAL_DATA] == ["Siv Sagolund"]

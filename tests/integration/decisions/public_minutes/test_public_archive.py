@@ -10,7 +10,7 @@ from app.association.register.domain import Confidentiality, DecisionCited
 from app.association.register.services.hooks import decisions_published
 from app.association.register.services.marks import mark_case
 from app.decisions.notice_board import queries as notice_board
-from app.decisions.notice_board.services.proving import ProbeResult, probe_public_url
+from app.decisions.notice_board.services.proofs import ProbeResult, probe_public_url
 from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind
 from app.decisions.public_minutes.routes import render_minutes_html

@@ -4,7 +4,7 @@ from sqlalchemy import select
 
 from app.documents.confirmations.models import NoteConfirmation
 from app.documents.confirmations.services import confirm, take_back
-from app.kernel.text.notes import digest_value
+from app.kernel.text.margin_notes import digest_value
 
 
 def test_taking_back_twice_removes_only_the_confirmation_of_that_value(db_session, director):

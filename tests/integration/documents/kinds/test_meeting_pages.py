@@ -8,9 +8,9 @@ import docx
 import pytest
 
 from app.documents.kinds import KALLELSE, KINDS, OMEDELBAR_JUSTERING, PROTOKOLL, PROTOKOLLSUTDRAG, PUBLICERAT_PROTOKOLL
-from app.documents.letterhead import Branding, apply_branding, cleaning
+from app.documents.letterhead import Branding, apply_branding, cleanup
 from app.documents.pdf import to_pdf
-from app.documents.word import paging
+from app.documents.word import page_sections
 from tests.integration.documents.word.test_templates import (
     extract_text,
     fill_template,
@@ -57,7 +57,7 @@ def list_numbers(word, page):
 def test_every_page_shows_its_paragraphs(is_branded, tmp_path):
     file = template(PROTOKOLL)
     if is_branded:
-        letterhead, _ = cleaning.clean_letterhead(letterheads.build_even_odd_letterhead())
+        letterhead, _ = cleanup.clean_letterhead(letterheads.build_even_odd_letterhead())
         file = apply_branding(file, file, Branding("Förbundet", letterhead=letterhead))
     lengths = [22, 1, 4, 5, 1, 12, 9, 2, 3, 0, 5]
     content = fill(PROTOKOLL, file, paragrafer=[build_paragraph(n, size) for n, size in enumerate(lengths, start=1)])
@@ -196,7 +196,7 @@ def test_a_page_shows_its_paragraph_in_the_header_or_in_a_heading(tmp_path):
 def test_the_header_has_a_number_only_where_one_paragraph_fills_the_pages(numbers, heads):
     content = fill(PROTOKOLLSUTDRAG, paragrafer=[build_paragraph(n, 0) | {"tal": n} for n in numbers])
     header = open_docx(content).sections[0].header
-    assert [row.text for row in header.paragraphs if row.style.name == paging.RUNNING_HEAD] == heads
+    assert [row.text for row in header.paragraphs if row.style.name == page_sections.RUNNING_HEAD] == heads
 
 
 def test_reasons_and_conditions_have_bold_labels():

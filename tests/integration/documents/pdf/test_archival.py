@@ -18,7 +18,7 @@ from docx.oxml.ns import nsdecls
 from app.documents import letterhead as branding
 from app.documents.files import services as files
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
-from app.documents.letterhead.cleaning import clean_letterhead
+from app.documents.letterhead.cleanup import clean_letterhead
 from app.documents.letterhead.images import clean_logotype
 from app.documents.pdf import ConversionError, archival, to_archival_pdf
 from app.documents.word import Properties, render

@@ -19,7 +19,7 @@ from docx.shared import Twips
 from app.documents.kinds import KINDS
 from app.documents.pdf import to_pdf
 from app.documents.pdf.completeness import find_missing_text
-from app.documents.pdf.loosening import iter_loosened_copies
+from app.documents.pdf.layout_fallbacks import iter_loosened_copies
 from tests.integration.documents.word.test_templates import render_sample
 from tests.support import printing
 

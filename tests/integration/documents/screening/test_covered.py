@@ -9,9 +9,10 @@ from docx.oxml.ns import nsdecls
 from app.documents.screening.models import FileScan
 from app.documents.screening.queries import list_file_findings
 from app.documents.screening.services import approve_findings
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.documents.secret_text.queries.files import read_text
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.site.search.queries.files import map_indexed_texts
 from tests.factories import meetings
 from tests.integration.site.search.test_files import run_worker, search
@@ -29,7 +30,7 @@ def meeting(db_session, world):
 def attach(db_session, director, meeting):
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Lokaler")
     place = {"actor": director, "meeting": meeting, "item_id": item.id}
-    return lambda name, content: annexes.add_annex(db_session, filename=name, content=content, **place).file_version
+    return lambda name, content: annex_files.add_annex(db_session, filename=name, content=content, **place).file_version
 
 
 def describe(session, file):

@@ -8,9 +8,9 @@ from app.documents.files import services as files
 from app.documents.files.domain import TXT
 from app.documents.screening import queries, services
 from app.documents.screening.models import FileScan
-from app.documents.screening.services.scanning import ensure_scanned, scan_next_file
+from app.documents.screening.services.scan_job import ensure_scanned, scan_next_file
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import SensitiveKind, scan_text
+from app.kernel.text.sensitive_content import SensitiveKind, scan_text
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from tests.support import tampering

@@ -13,7 +13,7 @@ from app.documents.secrecy import queries
 from app.documents.secrecy.services import drop_kept_mark, keep_secret
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import scan_text
+from app.kernel.text.sensitive_content import scan_text
 from tests.factories import board
 
 PROVISION = "21 kap. 1 § OSL"

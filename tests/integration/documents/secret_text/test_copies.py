@@ -24,18 +24,19 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db, holds, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Annex
-from app.meetings.agenda.queries.by_link import compute_withheld
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.queries.summons.personal_links import compute_withheld
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure import queries as exposures
-from app.records.exposure.services.checking import run_check, run_check_if_due
+from app.records.exposure.services.disclosure_check import run_check, run_check_if_due
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome, Upload
-from app.records.record_requests.services import answering
+from app.records.record_requests.services import answers
 from tests.factories import cycle, meetings, office_files, saved_mail
 from tests.integration.after_the_meeting import world
 from tests.integration.site.search.test_files import run_worker
@@ -118,15 +119,15 @@ def test_each_kind_of_secret_row_has_its_fields_listed(app):
 @pytest.mark.parametrize("name", UPLOADS)
 def test_a_file_that_was_clean_has_a_finding_for_as_long_as_the_mark_lasts(desk, name):
     record = desk.register("Brev", file_version_ids=[desk.store(name).id])
-    assert answering.list_findings(desk.session, record) == []
+    assert answers.list_findings(desk.session, record) == []
 
     desk.mark(desk.register("Folke Rundqvist utreds för dyslexi"))
-    assert answering.list_findings(desk.session, record) == []
+    assert answers.list_findings(desk.session, record) == []
     desk.mark()
-    assert [finding.what for finding in answering.list_findings(desk.session, record)] == ["secrecy"]
+    assert [finding.what for finding in answers.list_findings(desk.session, record)] == ["secrecy"]
 
     desk.run(register_marks.unmark_case, case_id=desk.record.case_id, serial=1)
-    assert answering.list_findings(desk.session, record) == []
+    assert answers.list_findings(desk.session, record) == []
 
 
 def test_erasure_leaves_neither_the_words_nor_the_reason_for_sending_them(desk):
@@ -267,7 +268,7 @@ def test_the_text_of_a_marked_email_is_found_in_an_indexed_file(desk, world):
 
     run_worker(desk.session)
 
-    (finding,) = answering.list_findings(desk.session, copy)
+    (finding,) = answers.list_findings(desk.session, copy)
     assert case.number in finding.text
 
 
@@ -276,7 +277,7 @@ def test_a_release_names_each_secret_file(desk):
     desk.mark(desk.register("Brev", file_version_ids=file_ids))
     record = desk.register("Kopior", file_version_ids=file_ids)
 
-    places = [finding.where for finding in answering.list_findings(desk.session, record)]
+    places = [finding.where for finding in answers.list_findings(desk.session, record)]
 
     assert places == [f"Handling {record.number}, fil {number}" for number in (1, 2)]
 
@@ -291,7 +292,7 @@ def test_the_text_of_a_marked_attachment_is_found_in_typed_text_only(desk, world
 
     run_worker(desk.session)
 
-    assert (desk.list_matches(f"Obs! {SECRET}."), answering.list_findings(desk.session, other)) == ([SECRET], [])
+    assert (desk.list_matches(f"Obs! {SECRET}."), answers.list_findings(desk.session, other)) == ([SECRET], [])
 
 
 def test_an_uploaded_copy_in_the_answer_to_a_request_needs_a_reason(desk):
@@ -301,8 +302,8 @@ def test_an_uploaded_copy_in_the_answer_to_a_request_needs_a_reason(desk):
     values = {"request_id": request.id, "answer": answer}
 
     with pytest.raises(DomainError, match=r"record_request\.unapproved"):
-        desk.run(answering.answer_request, uploads=[Upload("a.docx", UPLOADS["a.docx"]())], **values)
-    desk.run(answering.answer_request, uploads=[Upload("b.docx", office_files.word("Utkast", "Hej"))], **values)
+        desk.run(answers.answer_request, uploads=[Upload("a.docx", UPLOADS["a.docx"]())], **values)
+    desk.run(answers.answer_request, uploads=[Upload("b.docx", office_files.word("Utkast", "Hej"))], **values)
 
     assert request.outcome is Outcome.GIVEN
 
@@ -312,7 +313,7 @@ def test_an_uploaded_copy_in_the_answer_to_a_request_needs_a_reason(desk):
 def test_the_text_of_a_marked_annex_is_asked_about_before_publishing(desk, marked):
     later = desk.plan("Bemanning", date(2017, 2, 24))
     papers = [("Underlag", desk.store("a.docx").id, "")]
-    desk.run(annexes.attach_stored_files, meeting=later.meeting, item_id=later.id, papers=papers)
+    desk.run(annex_files.attach_stored_files, meeting=later.meeting, item_id=later.id, papers=papers)
     item = desk.plan(SECRET)
     desk.sign(item)
     run_worker(desk.session)

@@ -5,7 +5,7 @@ import pytest
 from app.association.register.domain import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.documents.secret_text.queries import list_text_findings, load_check
-from app.records.record_requests.services import answering
+from app.records.record_requests.services import answers
 from tests.factories import cycle, saved_mail
 from tests.integration.after_the_meeting import world
 from tests.integration.documents.secret_text.test_copies import SECRET, desk
@@ -36,7 +36,7 @@ def test_a_banner_is_harmless_once_another_sender_has_it(desk, end):
 
     ordinary = receive(desk, build(f"{BANNER}{end}\n\nHej!\nVi kommer på torsdag.", OTHER))
 
-    assert answering.list_findings(desk.session, ordinary) == []
+    assert answers.list_findings(desk.session, ordinary) == []
     assert desk.list_matches(f"{BANNER}. Hej då. {SECRET}.")[-1].endswith(SECRET)
     assert desk.list_matches(BANNER) == []
 

@@ -15,8 +15,8 @@ from lxml import html
 from werkzeug.datastructures import MultiDict
 
 from app.kernel.http import forms
-from app.kernel.text.editor_tree import parse_tree
-from app.kernel.text.rich_text import format_words
+from app.kernel.text.rich.editor_tree import parse_tree
+from app.kernel.text.rich.rich_text import format_words
 from app.meetings.minutes.models import Paragraph
 from tests.integration.documents.word.test_running_text import KALLELSE, PROTOKOLL, render_with_text
 

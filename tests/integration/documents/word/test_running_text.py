@@ -14,7 +14,7 @@ from openxml_audit import OpenXmlValidator
 
 from app.documents.kinds import KALLELSE, PROTOKOLL
 from app.documents.word import Properties, parse_prose, parse_prose_lines, render
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from tests.unit.documents.word.small_word import filled, p, texts, word, xpath
 
 ROOT = Path(__file__).parents[4]

@@ -10,7 +10,7 @@ from openxml_audit import OpenXmlValidator
 
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
 from app.documents.word import parse_prose
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from tests.integration.documents.word.test_running_text import render_with_text
 from tests.integration.documents.word.test_templates import fill_template, sample, template
 from tests.support import printing

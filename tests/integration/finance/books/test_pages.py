@@ -22,7 +22,7 @@ from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind
 from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
@@ -329,8 +329,8 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(db_
     initiative, _ = create_financed_initiative(db_session, office.world)
     clock.stop("2017-09-15T12:00")
     office.actor = sign_in(client, office.world.administrator)
-    entry = adjusting.Adjustment(office.actor, initiative, payments.get_account_version(db_session, initiative), "A1")
-    adjusting.record_earlier_payment(db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3))
+    entry = adjustments.Adjustment(office.actor, initiative, payments.get_account_version(db_session, initiative), "A1")
+    adjustments.record_earlier_payment(db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3))
     project = f'#OBJEKT 6 1 "{initiative.name}"\n#OUB 0 4010 {{6 1}} 500'
 
     year = office.use(sie(OPEN + project, year=2017), "2017-08-31")

@@ -5,9 +5,9 @@ from datetime import date
 import pytest
 
 from app.finance.budget import queries, services
+from app.finance.budget.domain.contribution_shares import Basis, Request
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.domain.sharing import Basis, Request
-from app.finance.budget.services import adopting, contributing, outside
+from app.finance.budget.services import contributions, outside, proposal
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services.frame import set_frame
 from tests.support.effects import record_effects, refused
@@ -34,19 +34,19 @@ class Treasurer:
     def split(self, kronor=8_000_000):
         """The last member pays a fortieth."""
         keys = {self.first_id: 900_000, self.member_id: 100_000}
-        self.contribute(contributing.split_contributions, ore=kronor * KR, basis=Basis.PER_CENT, keys=keys)
+        self.contribute(contributions.split_contributions, ore=kronor * KR, basis=Basis.PER_CENT, keys=keys)
 
     def decide(self, kronor, reference=""):
         values = {"member_id": self.member_id, "decided": round(kronor * KR), "reference": reference}
-        self.contribute(contributing.record_member_decision, **values)
+        self.contribute(contributions.record_member_decision, **values)
 
     def request(self, kronor, due_on=TODAY, message=""):
         by_member = {self.member_id: (kronor * KR, "kassa@norrsele.example")} if kronor else {}
         request = Request(by_member, due_on, "Bankgiro", "670-6600", message)
-        self.contribute(contributing.request_contributions, payment_request=request)
+        self.contribute(contributions.request_contributions, payment_request=request)
 
     def receive(self, kronor, day=TODAY):
-        self.contribute(contributing.record_payment, member_id=self.member_id, ore=kronor * KR, day=day)
+        self.contribute(contributions.record_payment, member_id=self.member_id, ore=kronor * KR, day=day)
 
     @property
     def contribution(self):
@@ -129,7 +129,7 @@ def test_a_contribution_is_never_below_what_is_requested_or_received(db_session,
     with refused(db_session, "contribution.below"):
         treasurer.split(4_000_000)
     with refused(db_session, "budget.changed"):
-        treasurer.contribute(contributing.record_payment, version=1, member_id=treasurer.member_id, ore=1, day=TODAY)
+        treasurer.contribute(contributions.record_payment, version=1, member_id=treasurer.member_id, ore=1, day=TODAY)
     treasurer.decide(150_000, "KF § 3")
 
     assert treasurer.contribution.own_ore == 150_000 * KR
@@ -153,7 +153,7 @@ def test_requests_and_payments_keep_their_limits_and_are_logged(db_session, trea
         treasurer.request(120_000)
         treasurer.receive(70_000, date(2017, 1, 1))
         request, payment = treasurer.contribution.entries
-        treasurer.contribute(contributing.void_entry, member_id=treasurer.member_id, entry_id=payment.id)
+        treasurer.contribute(contributions.void_entry, member_id=treasurer.member_id, entry_id=payment.id)
 
     assert [(entry.ore // KR, entry.struck_on) for entry in (request, payment)] == [(120_000, None), (70_000, TODAY)]
     assert queries.find_contribution_year(db_session, 2018).giro == "Bankgiro 670-6600"
@@ -293,20 +293,20 @@ def test_rule_frame_a_plan_year_leaves_a_later_budget_and_an_entered_frame(db_se
 
 
 def test_a_held_version_is_locked_until_it_is_released(db_session, treasurer, director):
-    assert adopting.hold_open_version(db_session, actor=director, year=2018) is None
+    assert proposal.hold_open_version(db_session, actor=director, year=2018) is None
     budget = treasurer.draft()
     with refused(db_session, "budget.empty"):
-        adopting.hold_open_version(db_session, actor=director, year=2018)
+        proposal.hold_open_version(db_session, actor=director, year=2018)
     treasurer.save(budget, {FRAME: (5, 0, 0)})
 
     with record_effects(db_session, "budget.") as effects:
-        adopting.hold_open_version(db_session, actor=director, year=2018)
+        proposal.hold_open_version(db_session, actor=director, year=2018)
         assert (budget.state, budget.held) == (BudgetState.PROPOSED, True)
         with refused(db_session, "budget.held"):
-            treasurer.act(adopting.withdraw_proposal, budget)
+            treasurer.act(proposal.withdraw_proposal, budget)
         with refused(db_session, "budget.locked"):
             treasurer.adopt(budget)
-        adopting.release_held_version(db_session, actor=director, budget_id=budget.id)
+        proposal.release_held_version(db_session, actor=director, budget_id=budget.id)
 
     assert (budget.state, budget.held) == (BudgetState.DRAFT, False)
     assert [action for action, _ in effects.audit] == ["budget.held", "budget.released"]

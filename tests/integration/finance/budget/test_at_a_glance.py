@@ -17,9 +17,9 @@ from app.funding.figures.domain.exhibits import Chapter, WholeDocument
 from app.funding.figures.services import build_word_data
 from app.kernel.core.actor import Role
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services import agenda as agenda_services
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.services.items import agenda as agenda_services
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 from tests.factories.economy import create_financed_initiative
 from tests.integration.finance.budget.test_outlook import import_books
@@ -128,7 +128,7 @@ def test_the_annex_is_made_once_and_renewed_only_by_a_press(desk, initiative, cl
 
     assert (title, first.document.kind) == ("Budgetuppföljning 2017 per 2017-08-10", "rapport")
     assert SENTENCE in read_data(first)
-    summons = summoning.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=0)
+    summons = send_summons.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=0)
     clock.stop("2017-08-11T12:00")
     sign_in(desk.client, desk.world.director)
     page, annexes = press(desk, meeting, key)
@@ -155,7 +155,7 @@ def test_sent_annexes_read_as_tables_and_are_listed_before_a_mark(desk, initiati
     add_item(desk, meeting, "Budgetuppföljning och insatsuppföljning 2017")
     for key in read_offers(desk).values():
         press(desk, meeting, key)
-    summoning.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=0)
+    send_summons.send_summons(desk.session, actor=desk.actor, meeting=meeting, after_version=0)
 
     papers = desk.client.get("/sammantraden/2017-09-22/las-handlingar").tree
 

@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from app.finance.budget import queries
-from app.finance.budget.domain.sharing import Request
-from app.finance.budget.services import contributing
+from app.finance.budget.domain.contribution_shares import Request
+from app.finance.budget.services import contributions
 from app.kernel.core import clock as klubba_clock
 from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import Disposable
@@ -43,18 +43,18 @@ class Member:
 
     def request(self, kronor, due_on):
         request = Request({self.id: (kronor * KR, ADDRESS)}, due_on, "Bankgiro", "670-6600")
-        self.run(contributing.request_contributions, payment_request=request)
+        self.run(contributions.request_contributions, payment_request=request)
         return self.contribution.entries[-1].id
 
     def pay(self, kronor, day=None):
-        self.run(contributing.record_payment, member_id=self.id, ore=kronor * KR, day=day or klubba_clock.today())
+        self.run(contributions.record_payment, member_id=self.id, ore=kronor * KR, day=day or klubba_clock.today())
         return self.contribution.entries[-1].id
 
     def void(self, entry_id):
-        self.run(contributing.void_entry, member_id=self.id, entry_id=entry_id)
+        self.run(contributions.void_entry, member_id=self.id, entry_id=entry_id)
 
     def remind(self):
-        self.run(contributing.send_reminder, member_id=self.id, email=ADDRESS)
+        self.run(contributions.send_reminder, member_id=self.id, email=ADDRESS)
 
 
 @pytest.fixture
@@ -130,7 +130,7 @@ def test_an_advance_is_not_requested_again_even_if_it_is_entered_anew(member, de
     with refused(member.session, "contribution.over_request"):
         member.request(50_001, date(2018, 8, 1))
     with refused(member.session, "contribution.below"):
-        member.run(contributing.record_member_decision, member_id=member.id, decided=149_999 * KR, reference="§ 4")
+        member.run(contributions.record_member_decision, member_id=member.id, decided=149_999 * KR, reference="§ 4")
 
 
 @pytest.mark.both_databases

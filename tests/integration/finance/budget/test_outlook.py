@@ -16,7 +16,7 @@ from app.finance.statements.domain import PaperKind
 from app.finance.statements.queries import build_closing_statements, build_statements
 from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports.services import accept_report
 from app.funding.rulings.queries import frame as frame_queries
 from app.reporting.year_end.queries.exports import build_export
@@ -61,13 +61,13 @@ def initiative(desk, clock, sign_in):
     sign_in(desk.client, desk.world.director)
 
     def entry():
-        return adjusting.Adjustment(
+        return adjustments.Adjustment(
             desk.actor, financed_initiative, payments.get_account_version(desk.session, financed_initiative), ""
         )
 
     paid = {STAFF: 40_000 * KR, RENT: 10_000 * KR}
-    adjusting.record_earlier_payment(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
-    adjusting.release_to_frame(desk.session, entry(), amounts={RENT: 5_000 * KR})
+    adjustments.record_earlier_payment(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
+    adjustments.release_to_frame(desk.session, entry(), amounts={RENT: 5_000 * KR})
     return financed_initiative
 
 

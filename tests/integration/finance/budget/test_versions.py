@@ -6,16 +6,17 @@ import pytest
 
 from app.association.register.domain.rulings import Verdict
 from app.association.register.services import cases as register_cases
-from app.decisions.matters.services import find_matter, stating
+from app.decisions.matters.services import find_matter, late_rulings
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import adopting, effects, outside
+from app.finance.budget.services import effects, outside, proposal
 from app.funding.ledger.domain.activities import build_project_activity
 from app.funding.rulings.queries.frame import list_frames
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries.agenda import find_item_about_case, list_item_annexes
-from app.meetings.agenda.services import annexes, summoning
+from app.meetings.agenda.queries.items.agenda import find_item_about_case, list_item_annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import Sitting, hold
@@ -186,19 +187,19 @@ def test_concurrent_budget_edits_show_both_amounts(desk):
 
 def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_it_held(desk):
     session, actor_kwarg = desk.session, {"actor": desk.actor}
-    assert adopting.hold_open_version(session, year=2018, **actor_kwarg) is None
+    assert proposal.hold_open_version(session, year=2018, **actor_kwarg) is None
     desk.draft()
-    budget_id = adopting.hold_open_version(session, year=2018, **actor_kwarg)
+    budget_id = proposal.hold_open_version(session, year=2018, **actor_kwarg)
     assert "Lås upp dokumentet först" in desk.press("las-upp").words
-    adopting.release_held_version(session, budget_id=budget_id, **actor_kwarg)
+    proposal.release_held_version(session, budget_id=budget_id, **actor_kwarg)
     assert desk.plan().state == "draft"
 
-    adopting.hold_open_version(session, year=2018, **actor_kwarg)
+    proposal.hold_open_version(session, year=2018, **actor_kwarg)
     case = register_cases.open_case(session, heading="Verksamhetsplan", **actor_kwarg)
     decision = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
     for _ in range(2):
         effects.adopt_with_plan(session, actor=None, budget_id=budget_id, decision=decision)
-    adopting.release_held_version(session, budget_id=budget_id, **actor_kwarg)
+    proposal.release_held_version(session, budget_id=budget_id, **actor_kwarg)
 
     assert (desk.plan().words, desk.frames()) == ("version 1, fastställd 2017-02-15, § 9", {2018: 5_000_000})
 
@@ -207,7 +208,7 @@ def test_services_refuse_unknown_meeting_and_blank_reference(desk):
     desk.draft()
     kwargs = {"actor": desk.actor, "budget": queries.get_version(desk.session, 2018, 1), "version": None}
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
-        adopting.propose_budget(desk.session, meeting_id=99, **kwargs)
+        proposal.propose_budget(desk.session, meeting_id=99, **kwargs)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
         outside.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **kwargs)
 
@@ -229,8 +230,8 @@ def test_a_proposal_keeps_its_mark_and_added_annex_after_a_cancelled_meeting(des
     meeting = propose_budget(desk)
     item = find_item_about_case(session, meeting_id=meeting.id, case_id=get_case_id(desk))
     item.secrecy = "19 kap. 3 § OSL"
-    annexes.add_annex(session, actor=None, meeting=meeting, item_id=item.id, filename="Kalkyl.txt", content=b"1")
-    summoning.cancel_meeting(session, actor=cycle.office(desk.world), meeting=meeting, reason="Snöoväder")
+    annex_files.add_annex(session, actor=None, meeting=meeting, item_id=item.id, filename="Kalkyl.txt", content=b"1")
+    send_summons.cancel_meeting(session, actor=cycle.office(desk.world), meeting=meeting, reason="Snöoväder")
     later = create_meeting(session, desk.world, held_on=date(2017, 3, 24))
 
     desk.fill("/budget/2018/1/styrelsen", meeting=later.id)
@@ -250,7 +251,7 @@ def test_the_frame_follows_when_two_people_correct_what_an_old_paragraph_decided
     treasurer = Treasurer(db_session, world, director)
     budget = treasurer.draft({FRAME: (5_000_000, 0, 0)})
     meeting = create_meeting(db_session, world)
-    treasurer.act(adopting.propose_budget, budget, meeting_id=meeting.id)
+    treasurer.act(proposal.propose_budget, budget, meeting_id=meeting.id)
     board.summon_and_open(db_session, world, meeting)
     matter = find_matter(db_session, queries.find_budget_year(db_session, 2018).case_id)
     earlier_release.attest_as_text(db_session, world, meeting, matter.case_id, ["följa ordförandens förslag"])
@@ -261,7 +262,9 @@ def test_the_frame_follows_when_two_people_correct_what_an_old_paragraph_decided
     paragraph = {"case_id": matter.case_id, "record_id": budget.adopted_by_id}
 
     ruling = matter.build_ruling(verdict, {amount.name: 4_000_000 * KR})
-    stated = stating.state_ruling(db_session, actor=director, ruling=ruling, **paragraph)
-    stating.confirm_ruling(db_session, actor=world.actor(world.chair, Role.CHAIR), ruling_id=stated.id, **paragraph)
+    stated = late_rulings.state_ruling(db_session, actor=director, ruling=ruling, **paragraph)
+    late_rulings.confirm_ruling(
+        db_session, actor=world.actor(world.chair, Role.CHAIR), ruling_id=stated.id, **paragraph
+    )
 
     assert (budget.state, [frame.ore for frame in list_frames(db_session)]) == (state, frames)

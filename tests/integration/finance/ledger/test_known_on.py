@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from app.finance.ledger import cli
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from tests.factories.economy import KR
 from tests.integration.funding.payments.cashier import Cashier
 
@@ -34,9 +34,9 @@ def read_kronor(run_ledger, known_on, *keys):
 def test_a_payment_that_is_marked_late_and_taken_back_is_known_in_between(cashier, run_ledger):
     request = cashier.approve(40_000)
     cashier.clock.stop("2017-04-10T12:00")
-    cashier.step(requesting.mark_paid, request, day=date(2017, 4, 3))
+    cashier.step(requests.mark_paid, request, day=date(2017, 4, 3))
     cashier.clock.stop("2017-04-20T12:00")
-    cashier.step(requesting.mark_unpaid, request, note="Fel rad")
+    cashier.step(requests.mark_unpaid, request, note="Fel rad")
 
     keys = ("paid_for_year", "paid_in_year", "approved_unpaid")
     assert [read_kronor(run_ledger, f"2017-04-{day}", *keys) for day in ("09", "10", "19", "20")] == [
@@ -52,7 +52,7 @@ def test_payments_stay_unknown_for_the_days_before_the_office_entered_them(cashi
     cashier.clock.stop("2017-04-10T12:00")
     cashier.pay(staff=30_000)
     cashier.clock.stop("2017-04-11T12:00")
-    cashier.adjust(adjusting.record_no_earlier_payments)
+    cashier.adjust(adjustments.record_no_earlier_payments)
 
     paid = [read_kronor(run_ledger, day, "paid_for_year") for day in ("2017-04-09", "2017-04-10")]
     assert paid == [(None,), (30_000,)]
@@ -62,7 +62,7 @@ def test_a_past_day_has_its_claims_and_no_forecast_and_a_future_day_is_refused(c
     cashier.pay(staff=30_000)
     claim = cashier.claim(12_000)
     cashier.clock.stop("2017-04-10T12:00")
-    cashier.adjust(adjusting.void_entry, row=claim)
+    cashier.adjust(adjustments.void_entry, row=claim)
 
     lines = [" ".join(line.split()) for line in run_ledger("--known-on", "2017-04-09").output.splitlines()]
 

@@ -21,10 +21,10 @@ from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, requesting
-from app.funding.payments.services.reviewing import confirm_as_shown
+from app.funding.payments.services import adjustments, requests
+from app.funding.payments.services.confirmations import confirm_as_shown
 from app.kernel.core import clock
-from app.reporting.annual_report.services import build_draft, writing
+from app.reporting.annual_report.services import build_draft, drafts
 from app.reporting.year_end.queries.exports import build_export
 from tests.factories.changes import KR, Story
 from tests.factories.reports import send_report
@@ -68,26 +68,26 @@ class NewYear(Story):
         director = self.sign_in(self.office, self.world.director)
         giro = payments.load_payee(session, initiative).giros[0].split()
         request_values = RequestContent(self.in_ore(kronor), "Löner", *giro, "Gunvor Hedlund")
-        row = requesting.save_request(
+        row = requests.save_request(
             session, actor=owner, initiative=initiative, version=0, content_entered=request_values
         )
         review = confirm_as_shown(session, row, "Enligt planen")
         steps = (
-            (requesting.submit_request, owner),
-            (partial(requesting.mark_request_checked, review=review), clerk),
-            (partial(requesting.approve_request, review=review), director),
+            (requests.submit_request, owner),
+            (partial(requests.mark_request_checked, review=review), clerk),
+            (partial(requests.approve_request, review=review), director),
         )
         for step, actor in steps:
             step(session, actor=actor, row=row, version=row.version_id)
             session.commit()
-        requesting.mark_paid(session, actor=director, row=row, version=row.version_id, day=clock.today())
+        requests.mark_paid(session, actor=director, row=row, version=row.version_id, day=clock.today())
 
     def in_ore(self, kronor):
         return {key: amount * KR for key, amount in kronor.items()}
 
     def adjust(self, act, kronor, **more):
         version = payments.get_account_version(self.session, self.initiative)
-        entry = adjusting.Adjustment(self.actor, self.initiative, version, "Enligt samtal")
+        entry = adjustments.Adjustment(self.actor, self.initiative, version, "Enligt samtal")
         act(self.session, entry, amounts=self.in_ore(kronor), **more)
 
     def report(self, kronor, *, accept=True, statement=None):
@@ -149,8 +149,8 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     story.check_places(2017, 2018)
 
     story.on("2018-01-25")
-    story.adjust(adjusting.record_repayment, {THIS: 5_000}, day=date(2018, 1, 25), to_frame=True)
-    story.adjust(adjusting.release_to_frame, {THIS: 20_000})
+    story.adjust(adjustments.record_repayment, {THIS: 5_000}, day=date(2018, 1, 25), to_frame=True)
+    story.adjust(adjustments.release_to_frame, {THIS: 20_000})
     story.book(125_000)
     assert story.amounts(2017) == (150, 150, 25, 120, 100, 125, 125, 125)
     assert story.list_differences() == []
@@ -187,7 +187,7 @@ def check_earlier_days(story):
     participants = [int(paper.fields["deltagare"].value) for paper in (interim, annual)]
     assert participants[0] < participants[1]
 
-    document = writing.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
+    document = drafts.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
     (page,) = build_draft(db_session, document).pages
     printed = {row.label: row.cells[0].value for row in page.amounts.rows}
     assert printed == {"Beviljat": 150_000 * KR, "Avgår: inte förbrukat": -25_000 * KR, "Förbrukat": 125_000 * KR}

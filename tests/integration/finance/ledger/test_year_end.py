@@ -11,9 +11,9 @@ from app.funding.ledger.domain import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.payments import queries as payments
 from app.funding.payments.models import ClaimYear, RepaymentClaim
-from app.funding.payments.services import adjusting, requesting, revising
+from app.funding.payments.services import adjustments, requests, revisions
 from app.funding.reports.domain.acceptance import Refusal
-from app.reporting.annual_report.services import build_draft, writing
+from app.reporting.annual_report.services import build_draft, drafts
 from tests.factories.claims import disallowing
 from tests.factories.economy import KR, STAFF
 from tests.integration.finance.ledger.test_new_year import NEXT, THIS, NewYear
@@ -44,27 +44,29 @@ def sum_as_of(session, stage, day, year=2017, known_on=None):
 
 
 def claim(cashier, kronor, disallowed):
-    asked = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", "670-6600", may_exceed_debt=True)
+    asked = adjustments.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", "670-6600", may_exceed_debt=True)
     with disallowing(disallowed * KR):
-        cashier.adjust(adjusting.claim_repayment, claim=asked)
+        cashier.adjust(adjustments.claim_repayment, claim=asked)
     return payments.list_outstanding_claims(cashier.session)[0]
 
 
 def repay(cashier, kronor, day, *, to_frame=True):
     cashier.clock.stop(f"{day}T12:00")
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(kronor), day=date.fromisoformat(day), to_frame=to_frame)
+    cashier.adjust(
+        adjustments.record_repayment, amounts=by_line(kronor), day=date.fromisoformat(day), to_frame=to_frame
+    )
 
 
 @pytest.mark.both_databases
 def test_a_request_is_listed_from_its_sending_and_stays_when_paid_in_the_new_year(cashier, db_session):
     request = cashier.send(45_000)
     assert read_row(db_session, REQUESTS, ACCRUED) == (45_000, "–")
-    cashier.step(requesting.mark_request_checked, request)
-    cashier.step(requesting.approve_request, request, cashier.director)
+    cashier.step(requests.mark_request_checked, request)
+    cashier.step(requests.approve_request, request, cashier.director)
     assert read_row(db_session, REQUESTS) == (45_000,)
 
     cashier.clock.stop("2018-01-04T12:00")
-    cashier.step(requesting.mark_paid, request, day=date(2018, 1, 4))
+    cashier.step(requests.mark_paid, request, day=date(2018, 1, 4))
 
     assert read_row(db_session, REQUESTS, "Utbetalt den 31 december") == (45_000, 0)
     assert read_row(db_session, "Anmärkning")[0].startswith("Preliminärt")
@@ -97,7 +99,7 @@ def test_a_claim_is_not_set_off_against_a_debt_and_ends_when_it_is_withdrawn(cas
     assert read_row(db_session, RECEIVABLE, year=2018) == (12_000,)
 
     repay(cashier, 5_000, "2018-03-01")
-    cashier.adjust(adjusting.void_entry, row=row)
+    cashier.adjust(adjustments.void_entry, row=row)
 
     assert (*read_row(db_session, ACCRUED, RECEIVABLE), list_accruals(db_session, 2017)[0].cost) == (
         20_000,
@@ -136,8 +138,8 @@ def test_a_claim_that_a_revised_ruling_replaces_hands_on_its_unpaid_disallowed_c
     db_session.expire(first)
     before = cashier.account
 
-    revising.cut_agreement(db_session, None, cashier.initiative, cashier.agreement, {STAFF: 20_000 * KR})
-    revising.adjust_money_after_revision(db_session, None, cashier.initiative, before=before, cause="Rättelse")
+    revisions.cut_agreement(db_session, None, cashier.initiative, cashier.agreement, {STAFF: 20_000 * KR})
+    revisions.adjust_money_after_revision(db_session, None, cashier.initiative, before=before, cause="Rättelse")
 
     (second,) = payments.list_outstanding_claims(db_session)
     assert [(part.ore, part.disallowed_ore) for part in second.years] == [(9_000 * KR, 3_000 * KR)]
@@ -166,7 +168,7 @@ def test_a_release_counts_until_the_day_of_the_ruling_that_replaces_it(cashier, 
     cashier.clock.stop("2018-02-01T12:00")
     cashier.agreement.application.decided_on = date(2018, 1, 20)
 
-    revising.cut_agreement(db_session, None, cashier.initiative, cashier.agreement, {STAFF: 4_000 * KR})
+    revisions.cut_agreement(db_session, None, cashier.initiative, cashier.agreement, {STAFF: 4_000 * KR})
 
     days = (YEAR_END, date(2018, 1, 20), None)
     assert [sum_as_of(db_session, Stage.RETURNED, day) for day in days] == [10_000, 6_000, 6_000]
@@ -204,7 +206,7 @@ def test_the_office_chooses_the_year_and_a_later_report_leaves_the_year_end(db_s
 
     assert statuses == [422, 422, 303]
     assert [read_row(db_session, RECEIVABLE), story.list_differences()] == [(16_000,), []]
-    document = writing.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
+    document = drafts.create_document(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
     (page,) = build_draft(db_session, document).pages
     assert [(row.label, row.cells[0].value // KR) for row in page.amounts.rows] == [
         ("Beviljat", 150_000),

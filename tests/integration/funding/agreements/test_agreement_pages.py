@@ -13,7 +13,7 @@ from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.association.register.domain import Confidentiality
 from app.association.register.services.marks import mark_case
-from app.documents.files.services import erasing
+from app.documents.files.services import erasure
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
 from app.funding.agreements.domain import AgreementState
@@ -460,7 +460,7 @@ def test_an_erased_application_is_not_sent_with_the_agreement(db_session, world,
     board.create_decided_application(db_session, world, application=application)
     clock.stop("2017-02-28T12:00")
     (submission,) = list_submissions(db_session, application.id)
-    erasing.blank_file(db_session, record_act(db_session, director, "Ansökan", GROUND), submission.file_version)
+    erasure.blank_file(db_session, record_act(db_session, director, "Ansökan", GROUND), submission.file_version)
     where = {"actor": director, "application_id": application.id}
     agreement = services.begin_agreement(db_session, **where)
     terms = replace(read_terms(agreement), our_signatory="Maj Ek")

@@ -16,7 +16,7 @@ from tests.factories.economy import KR
 from tests.factories.meetings import PDF
 from tests.factories.people import PASSWORD
 from tests.integration.decisions.after_meeting import test_press
-from tests.integration.funding.casework.test_registering import FACTS, FILE, drop, find_latest
+from tests.integration.funding.casework.test_registration import FACTS, FILE, drop, find_latest
 from tests.support.html_client import form_values
 from tests.support.second_factor import build_signing_credentials
 

@@ -11,17 +11,17 @@ from sqlalchemy import select
 from app.funding.agreements.domain import merge_terms
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.domain.differences import compare_answers
+from app.funding.applications.domain.answer_diff import compare_answers
 from app.funding.applications.models import CompletionRequest
 from app.funding.applying.services import drafts
 from app.funding.casework import exchange
 from app.funding.preparation.documents import _shorten_for_cell
-from app.funding.preparation.services.agenda import build_default_background
+from app.funding.preparation.services.board.agenda import build_default_background
 from app.funding.reports.models import ProgressReport
 from app.kernel.text.json_files import ImportRefused
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText
-from app.kernel.text.stored_text import pack_texts
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
+from app.kernel.text.rich.stored_text import pack_texts
 from app.reporting.annual_report.domain.initiatives import AcceptedReport, collect_texts
 from tests.factories import cycle
 from tests.factories.applications import VAGEN_VIDARE, create_application

@@ -6,14 +6,14 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain.leaving import Outcome
-from app.association.organisation.services import leaving
+from app.association.organisation.domain.departures import Outcome
+from app.association.organisation.services import departures
 from app.association.register.services.cases import open_case
 from app.funding.agreements.exchange import merge_answers
 from app.funding.applications import queries
 from app.funding.applications.documents import find_contact
 from app.funding.applications.domain import ApplicationState, WriterPart
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Collaborator
 from app.funding.applications.notifications import Recipient, list_contacts, list_recipients
 from app.funding.applications.queries import map_section_rows_by_key
@@ -121,9 +121,9 @@ def test_a_writer_who_takes_over_from_the_contact_may_submit(db_session, world, 
     contact, writer = (user.person for user in world.group_users[:2])
     application = create_application(db_session, state=ApplicationState.SUBMITTED, applicant=contact)
     add_collaborator(db_session, director, application, writer, WriterPart.WRITE)
-    choices = leaving.Choices(set(), answers={"applications": leaving.Answer(Outcome.HAND_OVER, writer.id)})
+    choices = departures.Choices(set(), answers={"applications": departures.Answer(Outcome.HAND_OVER, writer.id)})
 
-    leaving.record_departure(
+    departures.record_departure(
         db_session, actor=director, person_id=contact.id, last_day=date(2017, 2, 14), choices=choices
     )
 

@@ -10,9 +10,9 @@ from app.association.accounts.models import Person
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, WriterPart
-from app.funding.applications.domain.merging import compute_fingerprints
-from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import FILES, TailoredForm, list_sections
+from app.funding.applications.domain.call_form import FILES, TailoredForm, list_sections
+from app.funding.applications.domain.concurrent_edits import compute_fingerprints
+from app.funding.applications.domain.error_messages import AnswersRefused
 from app.funding.applications.models import (
     ApplicationPlace,
     ApplicationSection,

@@ -6,7 +6,7 @@ from app.association.organisation.domain import PartyType
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, WriterPart
-from app.funding.applications.domain.tailoring import TailoredForm, list_sections
+from app.funding.applications.domain.call_form import TailoredForm, list_sections
 from app.funding.applications.models import Collaborator
 from app.funding.applying.services import drafts
 from app.kernel.core import clock

@@ -10,7 +10,7 @@ from app.funding.applications.domain import ApplicationState, CompletionState
 from app.funding.applications.models import Submission
 from app.funding.applying.services import submissions
 from app.funding.preparation.queries.group_meetings import list_calendar_rows
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries

@@ -11,15 +11,19 @@ from app.association.organisation.services.association import change_settings
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import submissions
 from app.funding.casework.services import intake
-from app.funding.preparation.services.agenda import take_off_agenda
+from app.funding.preparation.services.board.agenda import take_off_agenda
 from app.kernel.core import clock as real_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.agenda.services import by_link
-from app.meetings.agenda.services.revising import plan_revision
+from app.meetings.agenda.services.summons import personal_links
+from app.meetings.agenda.services.summons.revision_check import plan_revision
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import access, freezing, leaving_out, outcomes, taking_back, untreated
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.lifecycle import lost_quorum, undo_opening
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import omitted_items
 from app.meetings.packets.services import request_packet
 from tests.factories import board, cycle
 from tests.factories.meetings import send_summons
@@ -81,7 +85,7 @@ def test_every_reader_of_the_sent_papers_sees_it(as_user, client, db_session, wo
     change_settings(
         db_session, actor=actor, charter=replace(settings_queries.get_charter(db_session), papers_by_link=True)
     )
-    own_link = urlsplit(by_link.map_personal_links(db_session, meeting)[world.chair.person_id]).path
+    own_link = urlsplit(personal_links.map_personal_links(db_session, meeting)[world.chair.person_id]).path
     request_packet(db_session, actor=actor, meeting=meeting)
     member = as_user(world.chair)
     pages = [(member, DAY), (member, f"{DAY}/las-handlingar"), (member, f"{DAY}/kallelse"), (client, own_link)]
@@ -153,10 +157,10 @@ def test_an_untreated_one_can_be_withdrawn_before_the_signing(
     held = HeldMeeting(db_session, world, meeting)
     first = find_paragraph(db_session, meeting, application)
     lose_quorum(held, first.heading)
-    untreated.leave_untreated(db_session, actor=held.actor, meeting=meeting, from_paragraph_id=first.id)
+    lost_quorum.leave_untreated(db_session, actor=held.actor, meeting=meeting, from_paragraph_id=first.id)
     cycle.close(db_session, world, meeting)
     if is_locked:
-        freezing.freeze_minutes(db_session, actor=held.actor, meeting=meeting)
+        minutes_lock.freeze_minutes(db_session, actor=held.actor, meeting=meeting)
 
     withdraw(db_session, world, application)
 
@@ -170,7 +174,7 @@ def test_it_leaves_the_agenda_when_the_opening_is_taken_back(db_session, world, 
     open_on_its_day(db_session, world, meeting, clock)
     withdraw(db_session, world, application)
 
-    taking_back.take_back_opening(db_session, actor=cycle.office(world), meeting=meeting)
+    undo_opening.take_back_opening(db_session, actor=cycle.office(world), meeting=meeting)
     cycle.open_with_duties(db_session, world, meeting)
 
     assert application.case_id not in {row.case_id for row in cycle.load_minutes_facts(db_session, meeting).paragraphs}
@@ -197,7 +201,7 @@ def test_what_the_board_has_decided_stands(db_session, world, application, meeti
         paragraph_id = find_paragraph(db_session, meeting, application).id
         outcomes.approve_decision(db_session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
     else:
-        freezing.freeze_minutes(db_session, actor=actor, meeting=cycle.close(db_session, world, meeting))
+        minutes_lock.freeze_minutes(db_session, actor=actor, meeting=cycle.close(db_session, world, meeting))
 
     with pytest.raises(DomainError, match="board_has_treated_it"):
         withdraw(db_session, world, application)
@@ -217,6 +221,6 @@ def test_the_paragraph_and_the_lock_say_that_it_is_resumed(as_user, db_session, 
     withdraw(db_session, world, application)
     intake.resume_application(db_session, actor=cycle.office(world), application_id=application.id)
 
-    assert find_paragraph(db_session, meeting, application).notes == leaving_out.RESUMED_SENTENCE
+    assert find_paragraph(db_session, meeting, application).notes == omitted_items.RESUMED_SENTENCE
     cycle.close(db_session, world, meeting)
     assert "ansökan är återupptagen" in as_user(world.director).get(f"{DAY}/las").words

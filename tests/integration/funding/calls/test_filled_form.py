@@ -13,7 +13,7 @@ from app.documents.word.stamps import add_stamp
 from app.funding.applications import queries
 from app.funding.applying.queries import list_municipality_names
 from app.funding.calls.services.filled_form import save_shown_changes
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from tests.factories import cycle
 from tests.factories.applications import create_application, full_answers
 from tests.integration.funding.applying.applicant_acts import open_call

@@ -9,15 +9,15 @@ from sqlalchemy import select
 from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationKind, ApplicationState
-from app.funding.applications.domain.differences import format_answers
-from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import FormPreset, list_sections
+from app.funding.applications.domain.answer_diff import format_answers
+from app.funding.applications.domain.call_form import FormPreset, list_sections
+from app.funding.applications.domain.error_messages import AnswersRefused
 from app.funding.applications.models import Application, Call
 from app.funding.applying.services import drafts
 from app.funding.applying.services.submissions import list_problems
 from app.funding.calls.services.questions import change_form
 from app.funding.casework.exchange import export_application, import_application
-from app.funding.preparation.services.agenda import list_application_papers
+from app.funding.preparation.services.board.agenda import list_application_papers
 from app.kernel.core.actor import Actor
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting

@@ -9,7 +9,7 @@ from sqlalchemy.exc import IntegrityError
 
 from app.association.accounts.models import Invitation, Person, User
 from app.association.organisation.queries import seats as seat_queries
-from app.funding.applications.domain.tailoring import Requirement, TailoredForm, serialize_form
+from app.funding.applications.domain.call_form import Requirement, TailoredForm, serialize_form
 from app.funding.applications.models import Application, Call, Collaborator
 from app.funding.applications.queries import get_answers
 from app.funding.calls.domain import SIGN_UPS_PER_ADDRESS, SIGN_UPS_PER_EMAIL

@@ -17,7 +17,7 @@ from app.documents.sealing.services.export_job import run_next_export
 from app.funding.applications import queries
 from app.funding.applications.domain.answers import parse_answers
 from app.funding.applications.domain.budget import format_financier_input
-from app.funding.applications.domain.tailoring import TailoredForm, list_sections
+from app.funding.applications.domain.call_form import TailoredForm, list_sections
 from app.funding.applying.queries import list_municipality_names
 from app.funding.calls.domain.form_blocks import read_blocks
 from app.funding.calls.domain.word_form import list_printed_pages

@@ -16,7 +16,7 @@ from app.decisions.matters.services import audit
 from app.devtools.seed_files import one_page_pdf
 from app.finance.budget import queries as budgets
 from app.funding.applications.domain import ApplicationState, DecisionKind
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries.doubts import list_doubts
@@ -27,9 +27,10 @@ from app.funding.ledger.queries import read_grants
 from app.funding.payments.queries import load_payee
 from app.funding.rulings.queries import find_sent_letter
 from app.funding.rulings.services.letters import get_decision_and_letter
-from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
+from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_items_about_case
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import decisions, writing
+from app.meetings.minutes.services.decision import decision_clauses
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import board, cycle, grants
 from tests.factories.changes import Story
 from tests.factories.grants import KR, find_last_application, import_grant, read_kronor, sign_in_words
@@ -37,7 +38,7 @@ from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
 from tests.integration.decisions.matters.sitting import Sitting
 from tests.integration.decisions.matters.test_faults_of_other_matters import hold_on_budget
-from tests.integration.funding.casework.test_registering import drop, submit
+from tests.integration.funding.casework.test_registration import drop, submit
 from tests.support.clicks import Visitor
 
 START, CHECK = "/ansokningar/styrelsens-initiativ", "/sammantraden/beslut/kontroll"
@@ -160,7 +161,9 @@ def add_beside_budget(session, world, clause):
     budget, meeting = hold_on_budget(session, world)
     case_id = budgets.find_budget_year(session, 2018).case_id
     paragraph = next(row for row in cycle.load_minutes_facts(session, meeting).paragraphs if row.case_id == case_id)
-    decisions.add_clause(session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, clause=clause)
+    decision_clauses.add_clause(
+        session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, clause=clause
+    )
     cycle.read_every_decision(session, world, meeting)
     cycle.freeze_and_sign(session, world, meeting)
     return budget
@@ -485,10 +488,10 @@ def test_a_real_meetings_decisions_reach_the_ledger_and_the_letters(db_session, 
     ids = [next(row.id for row in cycle.load_minutes_facts(db_session, meeting).paragraphs if row.case_id)]
     for heading, clauses in clauses_by_heading.items():
         if heading:
-            last = writing.add_paragraph(db_session, heading=heading, after_id=last.id, **about)
+            last = paragraph_edits.add_paragraph(db_session, heading=heading, after_id=last.id, **about)
             ids.append(last.id)
         for clause in clauses:
-            decisions.add_clause(db_session, paragraph_id=ids[-1], clause=clause, **about)
+            decision_clauses.add_clause(db_session, paragraph_id=ids[-1], clause=clause, **about)
     applied = []
     for paragraph_id, name, ruling in (
         (ids[2], "Träffpunkt Vega", {"ruling_verdict": "adopt", "ruling_ore_2017_0": "180 000"}),

@@ -16,7 +16,7 @@ from app.funding.agreements.domain import SignedBy
 from app.funding.agreements.queries.annex import cite_application
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import RECEIVED_TITLE, DecisionKind
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Preparation
 from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries import list_attachments, list_collaborators
@@ -28,7 +28,7 @@ from app.funding.rulings.queries import find_proposal, read_ruling
 from app.kernel.core.clock import now
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.queries.agenda import list_item_annexes, list_items_about_case
+from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_items_about_case
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.changes import Story
@@ -36,8 +36,8 @@ from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_world
 from tests.integration.decisions.matters.sitting import Sitting, hold
 from tests.integration.decisions.matters.test_correcting import countersign_as_both, review, write_and_sign
-from tests.integration.funding.casework.test_amending import correct
-from tests.integration.funding.casework.test_registering import BUDGET, FILE, PAGE, drop, find_latest, read_all, submit
+from tests.integration.funding.casework.test_amendments import correct
+from tests.integration.funding.casework.test_registration import BUDGET, FILE, PAGE, drop, find_latest, read_all, submit
 from tests.support.effects import refused
 
 QUESTION = "Stämmer kansliets egen text"

@@ -21,7 +21,7 @@ from app.funding.casework.queries.workspace import list_messages
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
@@ -74,7 +74,7 @@ def request_and_pay(session, world, initiative):
     line = payments.get_account(session, initiative).lines[0].key
     giro = payments.load_payee(session, initiative).giros[0].split()
     content = RequestContent({line: 1000 * KR}, purpose="Löner", giro_kind=giro[0], giro=giro[1], signatory="Gun Ek")
-    request = requesting.save_request(
+    request = requests.save_request(
         session,
         actor=clerk,
         initiative=initiative,
@@ -83,10 +83,10 @@ def request_and_pay(session, world, initiative):
         uploads=[("rekvisition.pdf", PDF)],
     )
     for step, actor, values in (
-        (requesting.submit_request, clerk, {}),
-        (requesting.mark_request_checked, clerk, {}),
-        (requesting.approve_request, director, {}),
-        (requesting.mark_paid, clerk, {"day": kernel_clock.today()}),
+        (requests.submit_request, clerk, {}),
+        (requests.mark_request_checked, clerk, {}),
+        (requests.approve_request, director, {}),
+        (requests.mark_paid, clerk, {"day": kernel_clock.today()}),
     ):
         session.flush()
         step(session, actor=actor, row=request, version=request.version_id, **values)

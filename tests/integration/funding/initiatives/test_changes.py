@@ -21,7 +21,7 @@ from app.funding.applications.domain import (
     DecisionKind,
     WriterPart,
 )
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.applying import queries as applying_queries
@@ -32,13 +32,14 @@ from app.funding.casework.queries import after_decision
 from app.funding.casework.services import intake
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import OwnDescription
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key
 from app.funding.payments.models import LineChange
-from app.funding.payments.services.adjusting import Adjustment, record_earlier_payment, release_to_frame
-from app.funding.preparation.services import rounds, sheet
-from app.funding.preparation.services.matter import ApplicationMatter
+from app.funding.payments.services.adjustments import Adjustment, record_earlier_payment, release_to_frame
+from app.funding.preparation.services.board.matter import ApplicationMatter
+from app.funding.preparation.services.group_meeting import meeting_page
+from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as time
 from app.kernel.core.errors import DomainError, NotFound, format_error
@@ -492,7 +493,7 @@ def test_the_group_cannot_divide_a_change_that_gives_money_back(story):
     rounds.reopen_preparation(story.session, **about)
     round_ = rounds.assign_to_group(story.session, **about, body_id=story.world.group.id, meets_on=time.today())
 
-    (column,) = sheet.load_sheet(story.session, round_.meeting, story.actor).columns
+    (column,) = meeting_page.load_sheet(story.session, round_.meeting, story.actor).columns
 
     assert (column.is_divisible, column.takes_in_full) == (False, {2019: -75_000 * KR, 2020: -150_000 * KR})
 

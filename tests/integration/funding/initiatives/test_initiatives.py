@@ -20,7 +20,7 @@ from app.funding.applications.models import Application, Preparation
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative, sum_granted
 from app.kernel.core.actor import Role

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from sqlalchemy import delete
 
-from app.funding.applications.domain.changes import Topic
+from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Collaborator
 from app.funding.applications.notifications import list_contacts
 from app.funding.applying.services import drafts, submissions

@@ -16,9 +16,9 @@ from app.finance.books import services as bookkeeping
 from app.finance.books.domain.lines import StatementSection
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as budgeting
-from app.finance.budget.domain.pasting import map_items_by_name
+from app.finance.budget.domain.pasted_budget import map_items_by_name
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import adopting, outside
+from app.finance.budget.services import outside, proposal
 from app.finance.ledger.queries import read_ledger
 from app.finance.statements.domain import Column, Frozen, Item, build_amounts_table, checks, total_item
 from app.finance.statements.queries import build_statements
@@ -31,7 +31,7 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.notifications import list_awaited
 from app.funding.reports.services import extend_deadline
-from app.funding.rulings.services import standing
+from app.funding.rulings.services import standing_grants
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import NotFound
 from app.kernel.core.features import Feature
@@ -317,13 +317,13 @@ def test_a_locked_budget_keeps_the_former_name_and_every_draft_gets_the_new_one(
     adopted = office.write_budget(2017, {"Teamet": 320_000})
     outside.record_external_adoption(session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted))
     held = office.write_budget(2018, {"Teamet": 330_000})
-    adopting.hold_open_version(session, actor=office.actor, year=2018)
+    proposal.hold_open_version(session, actor=office.actor, year=2018)
 
     office.describe(office.team, name="Bron")
 
     assert read_budget(adopted) == ([("Teamet", 320_000)], ["Teamet"])
     assert read_budget(held) == ([("Teamet", 330_000)], ["Teamet"])
-    adopting.release_held_version(session, actor=office.actor, budget_id=held.id)
+    proposal.release_held_version(session, actor=office.actor, budget_id=held.id)
     assert read_budget(held) == ([("Bron", 330_000)], ["Bron"])
     assert read_budget(budgeting.create_draft(session, actor=office.actor, year=2017)) == (
         [("Bron", 320_000)],
@@ -501,7 +501,7 @@ def test_the_office_creates_a_project_that_a_budget_then_finds_by_name(office):
 
 
 def hand_over_team(office, year):
-    return standing.hand_over_project(
+    return standing_grants.hand_over_project(
         office.session, actor=office.actor, project=office.team, owner="Norrsele kommun", year=year
     )
 
@@ -516,7 +516,7 @@ def test_a_project_is_not_handed_over_from_a_year_that_it_has_reported_on(office
 def test_a_project_is_not_ended_before_a_year_that_it_has_reported_on(office):
     office.report_year()
 
-    standing.end_project_before(office.session, office.team, 2016)
+    standing_grants.end_project_before(office.session, office.team, 2016)
 
     assert office.team.ends_on == date(2017, 12, 31)
 

@@ -8,7 +8,7 @@ from app.association.register.services.records import register_record
 from app.funding.agreements.queries import find_agreement
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from app.funding.rulings.models import RecordedDecision
 from app.kernel.core import clock as klubba_clock
 from app.kernel.core.actor import Role
@@ -60,18 +60,18 @@ class Cashier:
     def adjust(self, service, *, actor=None, note="Enligt samtal", **values):
         version = queries.get_account_version(self.session, self.initiative)
         return service(
-            self.session, adjusting.Adjustment(actor or self.clerk, self.initiative, version, note), **values
+            self.session, adjustments.Adjustment(actor or self.clerk, self.initiative, version, note), **values
         )
 
     def pay(self, staff=0, rent=0, day=TODAY):
-        return self.adjust(adjusting.record_earlier_payment, amounts=by_line(staff, rent), day=day)
+        return self.adjust(adjustments.record_earlier_payment, amounts=by_line(staff, rent), day=day)
 
     def release(self, staff=0, rent=0):
-        self.adjust(adjusting.release_to_frame, amounts=by_line(staff, rent))
+        self.adjust(adjustments.release_to_frame, amounts=by_line(staff, rent))
 
     def claim(self, kronor):
-        claim = adjusting.Claim(kronor * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
-        self.adjust(adjusting.claim_repayment, claim=claim)
+        claim = adjustments.Claim(kronor * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
+        self.adjust(adjustments.claim_repayment, claim=claim)
         return queries.list_outstanding_claims(self.session)[0]
 
     def accept_final_report(self, staff, rent, statement=None):
@@ -84,7 +84,7 @@ class Cashier:
     def save(self, staff=40_000, *, actor=None, version=0, uploads=(), removed=(), **content):
         content = {"purpose": "Löner", "giro_kind": "Bankgiro", "signatory": "Gunvor Hedlund", **content}
         content.setdefault("giro", queries.load_payee(self.session, self.initiative).giros[0].split()[1])
-        return requesting.save_request(
+        return requests.save_request(
             self.session,
             actor=actor or self.owner,
             initiative=self.initiative,
@@ -101,11 +101,11 @@ class Cashier:
         return request
 
     def send(self, staff=40_000, **content):
-        return self.step(requesting.submit_request, self.save(staff, **content), self.owner)
+        return self.step(requests.submit_request, self.save(staff, **content), self.owner)
 
     def approve(self, staff=40_000):
-        request = self.step(requesting.mark_request_checked, self.send(staff))
-        return self.step(requesting.approve_request, request, self.director)
+        request = self.step(requests.mark_request_checked, self.send(staff))
+        return self.step(requests.approve_request, request, self.director)
 
 
 def record_later_paragraph(session, application):

@@ -4,7 +4,7 @@ import pytest
 
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.funding.rulings.queries import frame as frame_queries
 from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
 from tests.factories.people import PASSWORD, create_world
@@ -76,15 +76,15 @@ class Desk:
         session, owner = self.session, self.actors[self.owner]
         giro = queries.load_payee(session, self.found).giros[0].split()
         request_values = RequestContent({STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund")
-        row = requesting.save_request(
+        row = requests.save_request(
             session, actor=owner, initiative=self.found, version=0, content_entered=request_values, uploads=uploads
         )
-        self.does(requesting.submit_request, self.owner, row)
-        self.does(requesting.mark_request_checked, self.clerk, row)
+        self.does(requests.submit_request, self.owner, row)
+        self.does(requests.mark_request_checked, self.clerk, row)
         return row
 
     def approved(self, **values):
-        self.does(requesting.approve_request, self.director, self.checked(**values))
+        self.does(requests.approve_request, self.director, self.checked(**values))
 
     def does(self, act, client, row):
         """Call a payment request service as the browser's user and commit."""

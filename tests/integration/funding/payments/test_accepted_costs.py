@@ -10,7 +10,7 @@ from app.funding.payments import queries
 from app.funding.payments.domain.account import Account, Key, LineAccount, check_payable
 from app.funding.payments.models import ClaimYear
 from app.funding.payments.queries import debts
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal, name_amount_field, name_reason_field
 from app.funding.reports.queries import get_schedule
@@ -52,9 +52,9 @@ def read_amounts(cashier):
 
 
 def claim_as_before(cashier, kronor, disallowed):
-    claim = adjusting.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, may_exceed_debt=True)
+    claim = adjustments.Claim(kronor * KR, date(2018, 12, 1), "Bankgiro", GIRO, may_exceed_debt=True)
     with disallowing(disallowed * KR):
-        cashier.adjust(adjusting.claim_repayment, claim=claim)
+        cashier.adjust(adjustments.claim_repayment, claim=claim)
 
 
 @pytest.mark.both_databases
@@ -75,7 +75,7 @@ def test_a_refused_cost_is_deducted_once_whether_or_not_the_next_report_includes
 def test_a_repaid_cost_that_the_final_report_includes_is_not_offered_again(cashier):
     cashier.pay(staff=78_500)
     accept(cashier, 40_000, refused=5_000)
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(5_000), day=TODAY, to_frame=False)
+    cashier.adjust(adjustments.record_repayment, amounts=by_line(5_000), day=TODAY, to_frame=False)
     accept(cashier, 75_000, refused=5_000)
 
     assert read_amounts(cashier) == (3_500, 0, 70_000)
@@ -103,7 +103,7 @@ def test_the_statement_can_be_changed_until_the_settlement(cashier):
     with pytest.raises(DomainError, match="costs_closed"):
         state(cashier, reports.restate_costs, first, 1_000)
 
-    cashier.adjust(adjusting.settle_initiative, claim=None)
+    cashier.adjust(adjustments.settle_initiative, claim=None)
     with pytest.raises(DomainError, match="costs_closed"):
         state(cashier, reports.restate_costs, final, 0)
 
@@ -133,7 +133,7 @@ def test_an_old_claim_that_a_later_report_may_include_waits_for_the_office(cashi
     holds = queries.list_holds(db_session, cashier.initiative)
     assert [error.code for error in holds] == ["payment.undecided"]
     with pytest.raises(DomainError, match="undecided"):
-        cashier.adjust(adjusting.settle_initiative, claim=None)
+        cashier.adjust(adjustments.settle_initiative, claim=None)
 
     state(cashier, reports.restate_costs, final, 0)
     assert (*read_amounts(cashier), cashier.account.undecided) == (4_000, 0, 71_000, 0)
@@ -215,8 +215,8 @@ def test_a_repayment_of_a_claim_goes_on_the_line_that_owes(cashier):
     claim_as_before(cashier, 1_000, 0)
 
     with cashier.refused("payment.repaid_line"):
-        cashier.adjust(adjusting.record_repayment, amounts=by_line(rent=1_000), day=TODAY, to_frame=True)
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(1_000), day=TODAY, to_frame=True)
+        cashier.adjust(adjustments.record_repayment, amounts=by_line(rent=1_000), day=TODAY, to_frame=True)
+    cashier.adjust(adjustments.record_repayment, amounts=by_line(1_000), day=TODAY, to_frame=True)
 
     assert cashier.account.get_line(STAFF).paid == 39_000 * KR
     assert queries.list_outstanding_claims(cashier.session) == []
@@ -313,7 +313,9 @@ def test_an_old_claim_in_doubt_is_not_noted_on_the_report_that_is_replaced(cashi
 def test_a_statement_does_not_take_over_an_old_claim_for_another_year(db_session, clock):
     cashier = Cashier(db_session, clock, last_year=2018)
     report = accept(cashier, 40_000)
-    cashier.adjust(adjusting.record_earlier_payment, amounts={Key("Personal", 2018): 9_000 * KR}, day=date(2018, 1, 8))
+    cashier.adjust(
+        adjustments.record_earlier_payment, amounts={Key("Personal", 2018): 9_000 * KR}, day=date(2018, 1, 8)
+    )
     claim_as_before(cashier, 4_000, 4_000)
 
     state(cashier, reports.restate_costs, report, 1_000)

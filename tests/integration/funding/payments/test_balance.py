@@ -9,14 +9,14 @@ import pytest
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements.domain.operations import build_initiative_amounts_table
 from app.funding.agreements.queries import in_force
-from app.funding.initiatives.queries.granted import list_planned_payments
+from app.funding.initiatives.queries.grants import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.queries import check_request, list_payments, load_payee
 from app.funding.payments.queries.costs import read_balance
-from app.funding.payments.routes.requesting import list_approver_warnings
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.routes.requests import list_approver_warnings
+from app.funding.payments.services import adjustments, requests
 from app.funding.reports import services as reports
 from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field, sum_unused
 from app.funding.reports.queries import get_schedule
@@ -27,7 +27,7 @@ from tests.factories import board
 from tests.factories.changes import Story, collapse_whitespace
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
-from tests.integration.funding.casework.test_registering import drop, find_latest, submit
+from tests.integration.funding.casework.test_registration import drop, find_latest, submit
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line, read_column
 
 pytestmark = pytest.mark.slow
@@ -91,7 +91,7 @@ def test_the_year_end_includes_the_advance_of_an_earlier_year(paid_grant, db_ses
     grant = paid_grant(2018)
     grant.report("2018-01-20", 50_000)
     grant.report("2018-08-10", 50_000, next_staff=30_000)
-    grant.adjust(adjusting.record_earlier_payment, amounts={NEXT_STAFF: 62_000 * KR}, day=date(2018, 8, 10))
+    grant.adjust(adjustments.record_earlier_payment, amounts={NEXT_STAFF: 62_000 * KR}, day=date(2018, 8, 10))
     grant.report("2019-01-20", 50_000, next_staff=80_000)
 
     assert [grant.read_accrued(year) for year in (2016, 2017, 2018, 2019)] == [[], [-30_000], [-12_000], [-12_000]]
@@ -105,7 +105,7 @@ def test_the_year_end_includes_the_advance_of_an_earlier_year(paid_grant, db_ses
 
 def test_the_checker_and_those_who_change_the_owner_see_the_balance(paid_grant, db_session):
     grant = paid_grant(2018)
-    grant.adjust(adjusting.record_repayment, amounts={STAFF: 5_000 * KR}, day=TODAY, to_frame=False)
+    grant.adjust(adjustments.record_repayment, amounts={STAFF: 5_000 * KR}, day=TODAY, to_frame=False)
 
     page = grant.story.office.get(grant.send(5_000).place)
     handover = grant.story.write("owner")
@@ -170,8 +170,8 @@ def test_a_closed_years_unused_money_is_deducted_and_the_deduction_voided(paid_g
     assert "Återkräv" not in office.get("/oversikt").words
 
     deduction = list_payments(grant.session, grant.initiative)[-1]
-    grant.adjust(adjusting.request_voiding, row=deduction)
-    grant.adjust(adjusting.void_entry, actor=grant.director, row=deduction)
+    grant.adjust(adjustments.request_voiding, row=deduction)
+    grant.adjust(adjustments.void_entry, actor=grant.director, row=deduction)
     assert (grant.account.owed, grant.account.left) == (30_000 * KR, 100_000 * KR)
 
 
@@ -190,7 +190,7 @@ def test_the_task_for_left_over_money_waits_while_an_extension_is_pending(paid_g
 def test_a_corrected_report_opens_a_deducted_amount_again(paid_grant):
     grant = paid_grant(2018)
     row = grant.report("2018-01-20", 50_000)
-    grant.adjust(adjusting.deduct_debt)
+    grant.adjust(adjustments.deduct_debt)
 
     grant.correct(row, 60_000)
 
@@ -200,7 +200,7 @@ def test_a_corrected_report_opens_a_deducted_amount_again(paid_grant):
 
 def test_a_request_beside_a_closed_years_unpaid_cost_gets_a_warning(paid_grant):
     grant = paid_grant(2018)
-    grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
+    grant.adjust(adjustments.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
     grant.report("2018-01-20", 50_000)
     request = grant.send(10_000)
     request.lines[0].year = 2018
@@ -213,18 +213,18 @@ def test_a_request_beside_a_closed_years_unpaid_cost_gets_a_warning(paid_grant):
 
 def test_rule_pay_nothing_is_paid_above_a_closed_years_accepted_cost(paid_grant):
     grant = paid_grant(2018)
-    grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
+    grant.adjust(adjustments.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
     approved = grant.approve(10_001)
-    waiting = grant.step(requesting.mark_request_checked, grant.send(1))
+    waiting = grant.step(requests.mark_request_checked, grant.send(1))
     row = grant.report("2018-01-20", 50_000)
 
     with grant.refused("payment.over_accepted"):
-        grant.step(requesting.approve_request, waiting, grant.director)
-    assert not requesting.can_be_listed(grant.session, approved)
+        grant.step(requests.approve_request, waiting, grant.director)
+    assert not requests.can_be_listed(grant.session, approved)
 
     grant.correct(row, 50_002)
-    grant.step(requesting.approve_request, waiting, grant.director)
-    assert requesting.can_be_listed(grant.session, approved)
+    grant.step(requests.approve_request, waiting, grant.director)
+    assert requests.can_be_listed(grant.session, approved)
     with grant.refused("payment.over_accepted"):
         grant.save(1)
 
@@ -255,7 +255,7 @@ def test_a_new_report_cannot_change_a_closed_year(paid_grant):
 def test_a_deduction_that_a_correction_makes_needless_can_be_requested_again(paid_grant):
     grant = paid_grant(2018)
     row = grant.report("2018-01-20", 50_000)
-    grant.adjust(adjusting.deduct_debt)
+    grant.adjust(adjustments.deduct_debt)
 
     grant.correct(row, 80_000)
 
@@ -289,7 +289,7 @@ def test_the_review_of_a_report_shows_what_is_paid(paid_grant):
 
 def test_the_checker_sees_what_can_be_requested_when_the_budget_has_more(paid_grant):
     grant = paid_grant(2017)
-    grant.adjust(adjusting.record_repayment, amounts={STAFF: 50_000 * KR}, day=TODAY, to_frame=False)
+    grant.adjust(adjustments.record_repayment, amounts={STAFF: 50_000 * KR}, day=TODAY, to_frame=False)
     grant.report("2018-01-20", 50_000)
 
     assert "kan högst 15 000 kr rekvireras" in grant.story.office.get(grant.send(5_000).place).words
@@ -336,7 +336,7 @@ def test_an_extension_after_the_final_report_carries_when_it_is_signed(paid_gran
 
 def test_the_boards_move_of_what_a_year_kept_is_not_carried_back(paid_grant):
     grant = paid_grant(2017)
-    grant.adjust(adjusting.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
+    grant.adjust(adjustments.record_repayment, amounts={STAFF: 40_000 * KR}, day=TODAY, to_frame=False)
     grant.change("time", ends_on="2018-05-31")
     grant.report("2018-01-20", 50_000, rent=24_000)
 
@@ -388,7 +388,7 @@ def test_an_extension_that_is_decided_after_new_year_carries_the_rest(paid_grant
     if is_reported_first:
         grant.report("2018-01-20", 50_000)
         with pytest.raises(DomainError) as refusal:
-            grant.adjust(adjusting.settle_initiative, claim=None)
+            grant.adjust(adjustments.settle_initiative, claim=None)
         assert refusal.value.code == "payment.awaits_extension"
 
     grant.story.on("2018-02-16")
@@ -529,10 +529,10 @@ def test_a_deduction_returns_the_request_that_no_longer_fits(paid_grant):
     giro = load_payee(grant.session, grant.initiative).giros[0].split()
     amounts = {line.key: line.free for line in grant.account.list_year_lines(2018)}
     content = RequestContent(amounts, "Löner", *giro, "Gunvor Hedlund")
-    request = requesting.save_request(
+    request = requests.save_request(
         grant.session, actor=grant.owner, initiative=grant.initiative, version=0, content_entered=content
     )
-    grant.step(requesting.submit_request, request, grant.owner)
+    grant.step(requests.submit_request, request, grant.owner)
     grant.session.commit()
     office, page = grant.story.office, f"/insatser/{grant.initiative.id}/pengar/avrakna"
 

@@ -10,8 +10,8 @@ from app.funding.applying.services import drafts
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, requesting
-from app.funding.payments.services.reviewing import confirm_as_shown
+from app.funding.payments.services import adjustments, requests
+from app.funding.payments.services.confirmations import confirm_as_shown
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.errors import DomainError
@@ -38,11 +38,11 @@ def create_checked_request(story, kronor):
         actor_for(story.user),
         RequestContent({LINE: kronor * KR}, "Lön", "Bankgiro", "670-6600", "Bo"),
     )
-    request = requesting.save_request(
+    request = requests.save_request(
         story.session, actor=owner, initiative=story.initiative, version=0, content_entered=request_values
     )
-    requesting.submit_request(story.session, actor=owner, row=request, version=request.version_id)
-    requesting.mark_request_checked(
+    requests.submit_request(story.session, actor=owner, row=request, version=request.version_id)
+    requests.mark_request_checked(
         story.session,
         actor=story.actor,
         row=request,
@@ -54,7 +54,7 @@ def create_checked_request(story, kronor):
 
 def approve(story, row):
     chair = actor_for(story.world.chair)
-    requesting.approve_request(
+    requests.approve_request(
         story.session, actor=chair, row=row, version=row.version_id, review=confirm_as_shown(story.session, row)
     )
     return row
@@ -70,7 +70,7 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
     with pytest.raises(DomainError, match="over_line"):
         approve(story, second)
     assert "mer än de 10 000 kr" in story.office.get(second.place).words
-    assert requesting.can_be_listed(story.session, first)
+    assert requests.can_be_listed(story.session, first)
     (year, *_) = queries.list_year_accounts(
         story.session, story.initiative, queries.get_account(story.session, story.initiative)
     )
@@ -86,10 +86,10 @@ def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
     change = story.send(story.write("cancel"))
     row = approve(story, create_checked_request(story, 100_000))
     story.decide(change)
-    assert not requesting.can_be_listed(story.session, row)
+    assert not requests.can_be_listed(story.session, row)
     with pytest.raises(DomainError, match="paid"):
         story.offer(change)
-    requesting.stop_payment(story.session, actor=story.actor, row=row, version=row.version_id, note="Nej")
+    requests.stop_payment(story.session, actor=story.actor, row=row, version=row.version_id, note="Nej")
     services.offer_agreement(story.session, actor=story.actor, application_id=change.id)
     assert story.sign(change).status_code == 303
     assert "0 kr finns kvar" in story.owner.get(f"/insatser/{row.initiative_id}/pengar").words
@@ -134,7 +134,7 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
     assert story.owner.get(f"{request.place}/rekvisition.docx").status_code == 200
     assert story.owner.post(request.place, data={"do": "withdraw"}).status_code == 404
     day = request.payment.made_on
-    requesting.mark_paid(story.session, actor=story.actor, row=request, version=request.version_id, day=day)
+    requests.mark_paid(story.session, actor=story.actor, row=request, version=request.version_id, day=day)
     assert story.user.email in {email.recipient for email in outbox() if "utbetald" in email.heading}
     story.sign_in(story.office, story.world.director)
     money = f"/insatser/{request.initiative_id}/pengar"
@@ -146,16 +146,16 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
 def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     session, initiative = story.session, story.initiative
     for version, year in enumerate((2018, 2020)):
-        entry = adjusting.Adjustment(story.actor, initiative, version, "Behövs inte")
-        adjusting.release_to_frame(session, entry, amounts={LINE._replace(year=year): 10_000 * KR})
+        entry = adjustments.Adjustment(story.actor, initiative, version, "Behövs inte")
+        adjustments.release_to_frame(session, entry, amounts={LINE._replace(year=year): 10_000 * KR})
     story.run("2019-02-01")
     assert "Rekvirera upp till" not in story.owner.get(f"/insatser/{initiative.id}").words
     assert "registrera dem först" in story.office.get(f"/insatser/{initiative.id}/pengar").words
     amounts = {"ore_2019_1": "75 000", "ore_2020_1": "0"}
     change = story.send(story.write("end", amounts, ends_on="2019-06-30"))
-    entry = adjusting.Adjustment(story.actor, initiative, 2, "A1")
+    entry = adjustments.Adjustment(story.actor, initiative, 2, "A1")
     advance = {LINE._replace(year=2019): 100_000 * KR}
-    adjusting.record_earlier_payment(session, entry, amounts=advance, day=initiative.starts_on)
+    adjustments.record_earlier_payment(session, entry, amounts=advance, day=initiative.starts_on)
     story.decide(change)
     assert story.frame == {2017: 150_000, 2018: 140_000, 2019: 75_000}
     assert "Klubba lät styrelsens beslut" in story.office.get(f"/insatser/{initiative.id}").words
@@ -168,7 +168,7 @@ def test_an_advance_follows_the_boards_move_between_lines(story, topic, more):
     session, initiative = story.session, story.initiative
     row = approve(story, create_checked_request(story, 150_000))
     day = row.payment.made_on
-    requesting.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
+    requests.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
     amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": str(40_000 + more)}
     change = story.send(story.write(topic, amounts))
 
@@ -190,8 +190,8 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
 
     def move():
         version = queries.get_account_version(session, initiative)
-        entry = adjusting.Adjustment(story.actor, initiative, version, f"Samtal {version}")
-        adjusting.move_between_lines(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
+        entry = adjustments.Adjustment(story.actor, initiative, version, f"Samtal {version}")
+        adjustments.move_between_lines(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
 
     move()
     change = story.send(story.write("time", ends_on="2020-12-31"))
@@ -200,9 +200,9 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     story.offer(change)
     with pytest.raises(DomainError, match="agreement_out"):
         move()
-    entry = adjusting.Adjustment(story.actor, initiative, queries.get_account_version(session, initiative), "Fel")
+    entry = adjustments.Adjustment(story.actor, initiative, queries.get_account_version(session, initiative), "Fel")
     with pytest.raises(DomainError, match="agreement_out"):
-        adjusting.void_entry(session, entry, row=queries.list_line_changes(session, initiative)[-1])
+        adjustments.void_entry(session, entry, row=queries.list_line_changes(session, initiative)[-1])
     assert story.sign(change).status_code == 303
 
     text = word_text(story.office.get(f"/ansokningar/{change.id}/overenskommelse/word"))
@@ -216,8 +216,8 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
 @pytest.mark.both_databases
 def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     session, initiative = story.session, story.initiative
-    entry = adjusting.Adjustment(story.actor, initiative, 0, "Behövs inte")
-    adjusting.release_to_frame(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
+    entry = adjustments.Adjustment(story.actor, initiative, 0, "Behövs inte")
+    adjustments.release_to_frame(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
     story.run("2019-02-01")
     change = story.send(story.write("end", {"ore_2020_1": "0"}, ends_on="2019-12-31"))
     board.propose(session, story.world, change)

@@ -11,7 +11,7 @@ from app.funding.applications.domain import DecisionKind
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
 from app.funding.payments.models import RepaymentClaim
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.queries import list_applied_lines
 from app.kernel.core.errors import DomainError
@@ -35,7 +35,7 @@ def for_staff(*amounts):
 
 class PaidGrant(Office):
     def pay_earlier(self, amounts, day, vat_ore=0):
-        self._adjust(adjusting.record_earlier_payment, amounts=amounts, day=day, vat_ore=vat_ore)
+        self._adjust(adjustments.record_earlier_payment, amounts=amounts, day=day, vat_ore=vat_ore)
 
     def report_unused(self, *amounts):
         self.go_to(date(2019, 2, 1))
@@ -46,19 +46,19 @@ class PaidGrant(Office):
 
     def claim_for(self, year, amount):
         claim = replace(self._build_claim(amount * 1000, year), may_exceed_debt=True)
-        self._adjust(adjusting.claim_repayment, claim=claim)
+        self._adjust(adjustments.claim_repayment, claim=claim)
 
     def pay_back(self, *amounts, vat=0):
         repaid = {"amounts": for_staff(*amounts), "vat_ore": vat * THOUSAND}
-        self._adjust(adjusting.record_repayment, **repaid, day=self.today, to_frame=False)
+        self._adjust(adjustments.record_repayment, **repaid, day=self.today, to_frame=False)
         self.session.commit()
         return max(queries.list_payments(self.session, self.initiative), key=lambda payment: payment.id)
 
     def void(self, payment):
-        self._adjust(adjusting.request_voiding, row=payment)
+        self._adjust(adjustments.request_voiding, row=payment)
         version = queries.get_account_version(self.session, self.initiative)
-        second = adjusting.Adjustment(self.director, self.initiative, version, "")
-        adjusting.void_entry(self.session, second, row=payment)
+        second = adjustments.Adjustment(self.director, self.initiative, version, "")
+        adjustments.void_entry(self.session, second, row=payment)
 
     def lower_by(self, *amounts):
         application = find_agreement(self.session, self.initiative.application_id).application
@@ -150,7 +150,7 @@ def test_a_mistaken_repayment_of_a_cut_is_voided(grant):
 def test_a_repayment_stays_while_its_money_is_used_again(grant, is_released):
     repayment = grant.pay_back(0, 5)
     if is_released:
-        grant._adjust(adjusting.release_to_frame, amounts=for_staff(0, 5))
+        grant._adjust(adjustments.release_to_frame, amounts=for_staff(0, 5))
     else:
         grant.pay_earlier(for_staff(0, 5), grant.today)
 
@@ -195,7 +195,7 @@ def test_what_is_repaid_later_on_a_withdrawn_claim_is_a_receivable_at_each_year_
     grant.claim_for(2018, 14)
     grant.pay_back(5, 0)
 
-    grant._adjust(adjusting.void_entry, row=queries.list_outstanding_claims(db_session)[0])
+    grant._adjust(adjustments.void_entry, row=queries.list_outstanding_claims(db_session)[0])
 
     closings = [accrual for year in YEARS for accrual in list_accruals(db_session, year)]
     assert [(each.claimed, each.claimed_earlier) for each in closings] == [(5 * THOUSAND, 0), (0, 5 * THOUSAND)]
@@ -229,7 +229,7 @@ def test_a_claim_from_before_claims_had_years_keeps_its_share_of_moms(db_session
 
 def test_a_cut_replaces_a_smaller_release_and_claims_nothing(db_session, clock, new_client, sign_in):
     grant = PaidGrant(db_session, clock, None, new_client, sign_in)
-    grant._adjust(adjusting.release_to_frame, amounts=for_staff(6, 0))
+    grant._adjust(adjustments.release_to_frame, amounts=for_staff(6, 0))
 
     grant.lower_by(10, 0)
 

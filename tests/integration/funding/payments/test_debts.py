@@ -13,7 +13,7 @@ from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.models import Settlement
 from app.funding.payments.queries import debts
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import queries as reports
 from app.funding.reports import services as report_services
 from app.funding.reports.domain.acceptance import Refusal
@@ -40,7 +40,7 @@ def cashier(db_session, clock):
 
 
 def claim_of(kronor):
-    return adjusting.Claim(kronor * KR, date(2018, 3, 3), "Bankgiro", GIRO)
+    return adjustments.Claim(kronor * KR, date(2018, 3, 3), "Bankgiro", GIRO)
 
 
 def list_outstanding(session):
@@ -48,7 +48,7 @@ def list_outstanding(session):
     return [claim.outstanding // KR for claim in queries.list_outstanding_claims(session)]
 
 
-@pytest.mark.parametrize("service", [adjusting.claim_repayment, adjusting.settle_initiative])
+@pytest.mark.parametrize("service", [adjustments.claim_repayment, adjustments.settle_initiative])
 def test_a_claim_above_the_debt_is_sent_only_when_confirmed(cashier, service):
     with cashier.refused("payment.claim_above_debt"):
         cashier.adjust(service, claim=claim_of(7_001))
@@ -81,11 +81,11 @@ def test_a_settlement_claims_what_the_open_claims_leave(cashier):
     assert debts.list_unclaimed(cashier.session) == [(cashier.initiative, 7_000 * KR)]
     for claim in (None, claim_of(6_999)):
         with cashier.refused("payment.unaccounted"):
-            cashier.adjust(adjusting.settle_initiative, claim=claim)
+            cashier.adjust(adjustments.settle_initiative, claim=claim)
     with cashier.refused("payment.waiver_reason"):
-        cashier.adjust(adjusting.settle_initiative, note="", claim=None, waives=True)
+        cashier.adjust(adjustments.settle_initiative, note="", claim=None, waives=True)
 
-    cashier.adjust(adjusting.settle_initiative, claim=claim_of(7_000))
+    cashier.adjust(adjustments.settle_initiative, claim=claim_of(7_000))
 
     assert list_outstanding(cashier.session) == [3_000, 7_000]
     assert debts.list_unclaimed(cashier.session) == []
@@ -93,9 +93,9 @@ def test_a_settlement_claims_what_the_open_claims_leave(cashier):
 
 @pytest.mark.parametrize(("repaid", "left"), [(7_000, [3_000]), (4_000, [6_000]), (10_000, [])])
 def test_one_repayment_can_cover_several_claims(cashier, repaid, left):
-    cashier.adjust(adjusting.settle_initiative, claim=claim_of(7_000))
+    cashier.adjust(adjustments.settle_initiative, claim=claim_of(7_000))
 
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(repaid), day=date(2018, 2, 1), to_frame=True)
+    cashier.adjust(adjustments.record_repayment, amounts=by_line(repaid), day=date(2018, 2, 1), to_frame=True)
 
     assert list_outstanding(cashier.session) == left
     assert cashier.account.owed == (10_000 - repaid) * KR
@@ -107,10 +107,10 @@ def test_a_waived_debt_is_a_cost_until_the_waiver_is_voided(cashier):
         return accrual.cost // KR, accrual.accrued // KR, accrual.claimed // KR
 
     with cashier.refused("payment.waiver_amount"):
-        cashier.adjust(adjusting.waive_debt, ore=7_001 * KR)
+        cashier.adjust(adjustments.waive_debt, ore=7_001 * KR)
     assert read_year_end() == (70_000, -7_000, 3_000)
 
-    cashier.adjust(adjusting.waive_debt, note="Enligt presidiet", ore=7_000 * KR)
+    cashier.adjust(adjustments.waive_debt, note="Enligt presidiet", ore=7_000 * KR)
 
     assert read_year_end() == (77_000, 0, 3_000)
     holders = [
@@ -119,7 +119,7 @@ def test_a_waived_debt_is_a_cost_until_the_waiver_is_voided(cashier):
         if "Enligt presidiet" in str(cashier.session.execute(select(table)).all())
     ]
     assert holders == ["waiver"]
-    cashier.adjust(adjusting.void_entry, row=queries.list_waivers(cashier.session, cashier.initiative)[0])
+    cashier.adjust(adjustments.void_entry, row=queries.list_waivers(cashier.session, cashier.initiative)[0])
     assert read_year_end() == (70_000, -7_000, 3_000)
 
 
@@ -157,7 +157,7 @@ def test_a_disallowed_cost_is_followed_until_it_is_waived(db_session, clock):
     accept(cashier, 50_000, refused=6_000)
     assert debts.list_unclaimed(db_session) == [(cashier.initiative, 6_000 * KR)]
 
-    cashier.adjust(adjusting.waive_debt, ore=6_000 * KR)
+    cashier.adjust(adjustments.waive_debt, ore=6_000 * KR)
 
     assert debts.list_unclaimed(db_session) == []
 
@@ -170,7 +170,7 @@ def test_what_is_claimed_is_not_set_off_as_well(db_session, clock, claimed, left
     cashier.accept_final_report(60_000, 18_000)
     assert debts.get_debt(db_session, cashier.initiative).net_left == left * KR
 
-    cashier.adjust(adjusting.settle_initiative, claim=None)
+    cashier.adjust(adjustments.settle_initiative, claim=None)
 
     assert (cashier.account.owed, cashier.account.left) == (claimed * KR, left * KR)
     assert list_outstanding(db_session) == [claimed]
@@ -185,11 +185,11 @@ def test_a_waiver_is_a_cost_while_another_line_is_unpaid_and_until_it_is_repaid(
     cashier.pay(staff=50_000)
     cashier.accept_final_report(30_000, 15_000)
     with cashier.effects() as effects:
-        cashier.adjust(adjusting.waive_debt, ore=5_000 * KR)
+        cashier.adjust(adjustments.waive_debt, ore=5_000 * KR)
     assert effects.mail == ["Ett belopp är efterskänkt"]
     assert read_year_end() == (50_000, 0)
 
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(18_000), day=date(2018, 2, 1), to_frame=True)
+    cashier.adjust(adjustments.record_repayment, amounts=by_line(18_000), day=date(2018, 2, 1), to_frame=True)
 
     assert read_year_end()[0] == 47_000
 
@@ -207,11 +207,11 @@ def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, cl
     cashier.pay(staff=50_000)
     accept(cashier, 30_000)
     accept(cashier, 50_000, refused=6_000)
-    cashier.adjust(adjusting.waive_debt, ore=6_000 * KR)
+    cashier.adjust(adjustments.waive_debt, ore=6_000 * KR)
     with pytest.raises(DomainError, match="waiver_groundless"), db_session.begin_nested():
         accept_all()
 
-    cashier.adjust(adjusting.void_entry, row=queries.list_waivers(db_session, cashier.initiative)[0])
+    cashier.adjust(adjustments.void_entry, row=queries.list_waivers(db_session, cashier.initiative)[0])
     accept_all()
 
     assert cashier.account.disallowed == 0
@@ -248,8 +248,8 @@ def regrant(session, application, kronor, paragraph=None):
 def waive_a_cut(cashier):
     cashier.pay(staff=80_000, rent=20_000)
     regrant(cashier.session, cashier.agreement.application, 70_000)
-    cashier.adjust(adjusting.void_entry, row=queries.list_outstanding_claims(cashier.session)[0])
-    cashier.adjust(adjusting.waive_debt, ore=10_000 * KR)
+    cashier.adjust(adjustments.void_entry, row=queries.list_outstanding_claims(cashier.session)[0])
+    cashier.adjust(adjustments.waive_debt, ore=10_000 * KR)
 
 
 def list_waived(cashier):
@@ -277,7 +277,7 @@ def test_a_waiver_follows_the_decision_that_takes_its_debt_away(db_session, cloc
 def test_a_waived_debt_that_is_repaid_all_the_same_does_not_cover_unused_money(db_session, clock):
     cashier = Cashier(db_session, clock)
     waive_a_cut(cashier)
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(10_000), day=date(2017, 4, 3), to_frame=True)
+    cashier.adjust(adjustments.record_repayment, amounts=by_line(10_000), day=date(2017, 4, 3), to_frame=True)
 
     cashier.accept_final_report(57_000, 20_000)
 
@@ -316,7 +316,7 @@ def test_the_repayment_form_follows_a_claim_for_part_of_the_debt(desk):
 
 
 def test_the_year_end_list_says_what_was_claimed_after_the_year(cashier):
-    cashier.adjust(adjusting.settle_initiative, claim=claim_of(7_000))
+    cashier.adjust(adjustments.settle_initiative, claim=claim_of(7_000))
 
     (accrual,) = list_accruals(2017, read_entries(cashier.session))
 
@@ -329,4 +329,4 @@ def test_nothing_is_deducted_when_nothing_is_owed(db_session, clock):
     cashier.pay(staff=50_000)
 
     with cashier.refused("payment.nothing_to_deduct"):
-        cashier.adjust(adjusting.deduct_debt)
+        cashier.adjust(adjustments.deduct_debt)

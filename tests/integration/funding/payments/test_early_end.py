@@ -6,7 +6,7 @@ import pytest
 
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from app.funding.reports import queries as reports
 from app.funding.reports.services import fit_final_deadline
 from tests.factories.economy import KR
@@ -47,15 +47,15 @@ def test_an_early_end_stops_waiting_money_until_it_is_taken_back(cashier):
 
     assert effects.mail == ["Insatsens sista dag är ändrad"]
     assert list_reports(cashier) == [(LAST_DAY, LAST_DAY + (agreed_due - agreed_end), True)]
-    assert not requesting.can_be_listed(cashier.session, approved)
+    assert not requests.can_be_listed(cashier.session, approved)
     with cashier.refused("payment.after_end"):
-        cashier.step(requesting.mark_request_checked, sent)
+        cashier.step(requests.mark_request_checked, sent)
 
     step(cashier, initiatives.reopen_initiative)
 
     assert (cashier.initiative.state, cashier.initiative.ends_on) == (InitiativeState.RUNNING, agreed_end)
     assert list_reports(cashier) == agreed_reports
-    assert requesting.can_be_listed(cashier.session, approved)
+    assert requests.can_be_listed(cashier.session, approved)
 
 
 def test_the_settlement_returns_the_rest_and_makes_the_ending_final(cashier):
@@ -65,7 +65,7 @@ def test_the_settlement_returns_the_rest_and_makes_the_ending_final(cashier):
     send_report(cashier.session, cashier.director, cashier.initiative, by_line(40_000, 0), accept=True)
     assert cashier.account.left == 40_000 * KR
 
-    cashier.adjust(adjusting.settle_initiative, claim=None)
+    cashier.adjust(adjustments.settle_initiative, claim=None)
 
     assert cashier.list_changes() == [("Personal", 40_000, None, True), ("Lokal", 20_000, None, True)]
     with cashier.refused("transition.blocked"):
@@ -115,7 +115,7 @@ def test_the_question_names_a_request_that_is_on_a_list(cashier):
     cashier.approve(40_000)
     assert initiatives.list_ending_warnings(cashier.session, cashier.initiative) == []
 
-    requesting.create_payment_list(cashier.session, actor=cashier.director)
+    requests.create_payment_list(cashier.session, actor=cashier.director)
 
     (warning,) = initiatives.list_ending_warnings(cashier.session, cashier.initiative)
     assert " ".join(warning.split()).startswith("Rekvisition 1 på 40 000 kr står på utbetalningslista 1.")

@@ -7,7 +7,7 @@ from app.association.organisation.models import Setting
 from app.association.reminders.services import send_due_reminders
 from app.funding.approvers import services as approvers
 from app.funding.payments import queries
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import queries as reports
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
@@ -57,9 +57,9 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
     assert "Slutreglera Vägen vidare" in desk.clerk.get(desk.home).words
     assert "10 000 kr ska betalas tillbaka" in desk.enter("slutreglera", giro=GIRO)
     assert "Slutreglera" not in desk.clerk.get(desk.home).words
-    entry = adjusting.Adjustment(desk.actors[desk.clerk], desk.found, 3, "")
+    entry = adjustments.Adjustment(desk.actors[desk.clerk], desk.found, 3, "")
     with pytest.raises(DomainError, match="not_final"):
-        adjusting.settle_initiative(desk.session, entry, claim=None)
+        adjustments.settle_initiative(desk.session, entry, claim=None)
     assert desk.frame == 80_000
     desk.on("2018-03-12")
     desk.enter("aterbetalning", staff="4 000", day="2018-03-12")
@@ -160,9 +160,9 @@ def test_rule_pay_voiding_payment_takes_two_persons(desk, outbox):
     assert "Posten står kvar" in desk.fill(desk.director, page, do="keep").words
 
     desk.fill(desk.clerk, page, note="Fel insats")
-    owner_entry = adjusting.Adjustment(desk.actors[desk.owner], desk.found, 4, "")
+    owner_entry = adjustments.Adjustment(desk.actors[desk.owner], desk.found, 4, "")
     with pytest.raises(DomainError, match=r"payment\.own"):
-        adjusting.void_entry(desk.session, owner_entry, row=entry)
+        adjustments.void_entry(desk.session, owner_entry, row=entry)
     assert "Posten är makulerad" in desk.fill(desk.director, page).words
     assert desk.money.paid == 0
 
@@ -188,9 +188,9 @@ def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
     desk.found.payments_missing = True
     accept_final_report(desk, 60_000, 10_000)
     assert desk.clerk.get(f"{desk.home}/pengar/slutreglera").location.endswith("/tidigare")
-    entry = adjusting.Adjustment(desk.actors[desk.clerk], desk.found, 0, "")
+    entry = adjustments.Adjustment(desk.actors[desk.clerk], desk.found, 0, "")
     with pytest.raises(DomainError, match="unknown"):
-        adjusting.settle_initiative(desk.session, entry, claim=None)
+        adjustments.settle_initiative(desk.session, entry, claim=None)
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from app.decisions.matters.services.appeals import record_appeal
 from app.funding.agreements.queries import find_agreement
 from app.funding.applications.domain import DecisionKind
 from app.funding.payments.queries.citations import map_citations
-from app.funding.payments.services import reviewing
+from app.funding.payments.services import confirmations
 from app.funding.rulings.domain import Ruling
 from app.meetings.agenda.queries import get_meeting_on
 from tests.integration.funding.payments.cashier import TODAY, Cashier, record_later_paragraph
@@ -116,4 +116,4 @@ def test_a_condition_that_came_after_the_approval_is_confirmed_before_the_list(d
 def test_a_request_without_conditions_has_no_warning_that_they_are_unconfirmed(db_session, clock):
     request = Cashier(db_session, clock).send()
 
-    assert reviewing.describe_unconfirmed(db_session, request, []) == ""
+    assert confirmations.describe_unconfirmed(db_session, request, []) == ""

@@ -11,7 +11,7 @@ from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, moves, requesting
+from app.funding.payments.services import adjustments, moves, requests
 from app.funding.rulings.domain import WHOLE_AMOUNT
 from tests.factories.economy import KR, STAFF
 from tests.integration.funding.payments.cashier import TODAY, Cashier
@@ -27,10 +27,10 @@ def cashier(db_session, clock):
 @pytest.fixture
 def paid(cashier, clock):
     """40 000 kr and moms for 2017, on a list that was paid a month ago."""
-    request = cashier.step(requesting.mark_request_checked, cashier.send(40_000, vat_ore=10_000 * KR))
-    cashier.step(requesting.approve_request, request, cashier.director)
-    requesting.create_payment_list(cashier.session, actor=cashier.clerk)
-    cashier.step(requesting.mark_paid, request, day=TODAY)
+    request = cashier.step(requests.mark_request_checked, cashier.send(40_000, vat_ore=10_000 * KR))
+    cashier.step(requests.approve_request, request, cashier.director)
+    requests.create_payment_list(cashier.session, actor=cashier.clerk)
+    cashier.step(requests.mark_paid, request, day=TODAY)
     clock.stop("2017-05-03T12:00")
     cashier.session.commit()
     return request.payment
@@ -114,8 +114,8 @@ def test_a_move_places_the_whole_payment_where_it_fits(cashier, paid, amounts, c
 
 
 def test_a_payment_that_a_claim_rests_on_stays(cashier, paid, clock):
-    claim = adjusting.Claim(5_000 * KR, date(2017, 6, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
-    cashier.adjust(adjusting.claim_repayment, claim=claim)
+    claim = adjustments.Claim(5_000 * KR, date(2017, 6, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
+    cashier.adjust(adjustments.claim_repayment, claim=claim)
     ask(cashier, paid, {NEXT_YEAR: 40_000 * KR})
 
     with cashier.refused("payment.claimed"):
@@ -127,6 +127,6 @@ def test_a_moved_payment_cannot_be_marked_as_unpaid(cashier, paid):
     cashier.adjust(moves.confirm_move, actor=cashier.director, row=paid)
 
     with cashier.refused("payment.moved"):
-        cashier.step(requesting.mark_unpaid, paid.request, note="Kom tillbaka")
+        cashier.step(requests.mark_unpaid, paid.request, note="Kom tillbaka")
     with cashier.refused("payment.changed"):
         ask(cashier, paid, {NEXT_YEAR: 40_000 * KR})

@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 
 from app.funding.payments import queries
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from tests.factories.economy import KR, STAFF
 from tests.integration.funding.payments.cashier import PERSONAL_NUMBER, Cashier
 from tests.integration.funding.payments.test_debts import regrant
@@ -38,7 +38,7 @@ def test_another_party_is_paid_under_its_own_name_while_the_owners_request_is_op
     assert (chosen.value("giro"), chosen.value("signatory"), chosen.value(STAFF.field)) == ("", "", "")
 
     enter_invoice(desk, f"?mottagare={AGENCY}", organisation_number="2220001933")
-    desk.does(requesting.approve_request, desk.director, own)
+    desk.does(requests.approve_request, desk.director, own)
     desk.make_list()
 
     rows = read_sheet_rows(desk.clerk.get(f"{LIST}/lista.xlsx"))[:2]
@@ -80,7 +80,7 @@ def test_sent_requests_together_stay_within_the_grant(db_session, clock):
     invoice = cashier.send(30_000, **INVOICE)
 
     with cashier.refused("payment.reserved"):
-        cashier.step(requesting.submit_request, draft, cashier.owner)
+        cashier.step(requests.submit_request, draft, cashier.owner)
     with cashier.refused("payment.one_at_a_time"):
         cashier.save(1, **INVOICE)
     cashier.send(50_000, version=draft.version_id)

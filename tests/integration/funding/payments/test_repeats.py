@@ -7,11 +7,11 @@ import pytest
 from app.finance.ledger.queries import list_accruals
 from app.funding.agreements.services import correct_signing
 from app.funding.payments import queries
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from tests.factories.economy import KR, RENT, STAFF
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
 
-CLAIM = adjusting.Claim(1000 * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
+CLAIM = adjustments.Claim(1000 * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
 
 
 @pytest.fixture
@@ -22,11 +22,11 @@ def cashier(db_session, clock):
 @pytest.mark.parametrize(
     ("service", "values"),
     [
-        (adjusting.record_earlier_payment, {"amounts": by_line(1000), "day": TODAY}),
-        (adjusting.record_repayment, {"amounts": by_line(1000), "day": TODAY, "to_frame": True}),
-        (adjusting.claim_repayment, {"claim": CLAIM}),
-        (adjusting.release_to_frame, {"amounts": by_line(1000)}),
-        (adjusting.move_between_lines, {"source": STAFF, "target": RENT, "ore": 1000 * KR}),
+        (adjustments.record_earlier_payment, {"amounts": by_line(1000), "day": TODAY}),
+        (adjustments.record_repayment, {"amounts": by_line(1000), "day": TODAY, "to_frame": True}),
+        (adjustments.claim_repayment, {"claim": CLAIM}),
+        (adjustments.release_to_frame, {"amounts": by_line(1000)}),
+        (adjustments.move_between_lines, {"source": STAFF, "target": RENT, "ore": 1000 * KR}),
     ],
 )
 def test_an_entry_is_repeated_only_with_another_voucher(cashier, service, values):
@@ -47,20 +47,20 @@ def test_halves_of_a_payment_share_their_voucher(cashier):
 
 
 def test_a_paid_request_is_not_entered_as_an_earlier_payment(cashier):
-    cashier.step(requesting.mark_paid, cashier.approve(10_000), day=TODAY)
+    cashier.step(requests.mark_paid, cashier.approve(10_000), day=TODAY)
 
     with cashier.refused("payment.requested"):
         cashier.pay(staff=10_000)
 
 
 def test_a_claimed_payment_is_undone_only_after_the_claim(cashier):
-    request = cashier.step(requesting.mark_paid, cashier.approve(), day=TODAY)
+    request = cashier.step(requests.mark_paid, cashier.approve(), day=TODAY)
     claim = cashier.claim(5000)
 
     with cashier.refused("payment.claimed"):
-        cashier.step(requesting.mark_unpaid, request, note="Kom i retur")
-    cashier.adjust(adjusting.void_entry, row=claim)
-    cashier.step(requesting.mark_unpaid, request, note="Kom i retur")
+        cashier.step(requests.mark_unpaid, request, note="Kom i retur")
+    cashier.adjust(adjustments.void_entry, row=claim)
+    cashier.step(requests.mark_unpaid, request, note="Kom i retur")
 
     assert cashier.account.paid == 0
 
@@ -68,10 +68,10 @@ def test_a_claimed_payment_is_undone_only_after_the_claim(cashier):
 def test_a_claimed_payment_is_not_voided(cashier):
     payment = cashier.pay(staff=10_000)
     cashier.claim(5000)
-    cashier.adjust(adjusting.request_voiding, row=payment)
+    cashier.adjust(adjustments.request_voiding, row=payment)
 
     with cashier.refused("payment.claimed"):
-        cashier.adjust(adjusting.void_entry, actor=cashier.director, row=payment)
+        cashier.adjust(adjustments.void_entry, actor=cashier.director, row=payment)
 
 
 def test_a_stored_claim_beyond_the_payments_does_not_block_a_repayment(cashier):
@@ -81,7 +81,7 @@ def test_a_stored_claim_beyond_the_payments_does_not_block_a_repayment(cashier):
     payment.struck_on = TODAY
     cashier.session.flush()
 
-    cashier.adjust(adjusting.record_repayment, amounts=by_line(4000), day=TODAY, to_frame=False)
+    cashier.adjust(adjustments.record_repayment, amounts=by_line(4000), day=TODAY, to_frame=False)
 
     assert queries.list_outstanding_claims(cashier.session)[0].outstanding == 16_000 * KR
 

@@ -17,7 +17,7 @@ from app.association.reminders.models import Arrival
 from app.association.reminders.services import send_due_reminders
 from app.funding.payments import queries
 from app.funding.payments.models import PaymentRequest
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from tests.factories.economy import KR, RENT, STAFF
@@ -226,16 +226,16 @@ def test_rule_pay_concurrent_clicks_pay_once(app, desk):
 
     def approve(session):
         row = session.get_one(PaymentRequest, row_id)
-        requesting.approve_request(session, actor=actor, row=row, version=version)
+        requests.approve_request(session, actor=actor, row=row, version=version)
 
     def release(session):
-        entry = adjusting.Adjustment(actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart")
-        adjusting.release_to_frame(session, entry, amounts={RENT: 10_000 * KR})
+        entry = adjustments.Adjustment(actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart")
+        adjustments.release_to_frame(session, entry, amounts={RENT: 10_000 * KR})
 
     for act, code in (
         (approve, "payment.changed"),
         (release, "payment.changed"),
-        (lambda session: requesting.create_payment_list(session, actor=actor), "payment.none_to_list"),
+        (lambda session: requests.create_payment_list(session, actor=actor), "payment.none_to_list"),
     ):
         assert list(map(str, run_concurrently(app, act))) == [code, code]
     assert [line.free for line in desk.money.lines] == [0, 0]

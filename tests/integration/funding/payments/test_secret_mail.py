@@ -13,11 +13,11 @@ from app.association.reminders.services import list_awaited_states, send_reminde
 from app.funding.applications import notifications
 from app.funding.applications.services import notify_office
 from app.funding.payments.policies import WITHHELD, withhold_conditions
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.rulings.queries.conditions import DecidedConditions
 from app.kernel.core.actor import Role
 from app.kernel.mail.outbox import OutboxMessage
-from app.kernel.mail.templating import Email
+from app.kernel.mail.templates import Email
 from tests.factories.applications import create_application
 from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative
 from tests.factories.people import actor_for, create_world
@@ -50,9 +50,9 @@ def test_rule_o3_a_move_a_claim_and_every_reminder_withhold_name_and_reason(cash
         mark(session, initiative.case_id)
     take_messages(session)
 
-    cashier.adjust(adjusting.move_between_lines, note=REASON, source=STAFF, target=RENT, ore=2_000 * KR)
-    claim = adjusting.Claim(5_000 * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
-    cashier.adjust(adjusting.claim_repayment, note=REASON, claim=claim)
+    cashier.adjust(adjustments.move_between_lines, note=REASON, source=STAFF, target=RENT, ore=2_000 * KR)
+    claim = adjustments.Claim(5_000 * KR, date(2017, 5, 3), "Bankgiro", "670-6600", may_exceed_debt=True)
+    cashier.adjust(adjustments.claim_repayment, note=REASON, claim=claim)
     cashier.clock.stop("2017-12-01T12:00")
     awaited = [state.awaited for state in list_awaited_states(session) if state.awaited.title == initiative.name]
     assert {pending.subject.__tablename__ for pending in awaited} == {"initiative", "repayment_claim"}

@@ -5,7 +5,7 @@ from datetime import date
 from app.funding.payments.domain.account import Account, Key, LineAccount
 from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.queries import get_account_version
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports.domain.acceptance import Refusal
 from app.funding.reports.queries import get_schedule
 from tests.factories.changes import KR, Story, collapse_whitespace
@@ -20,10 +20,12 @@ def test_a_set_off_between_years_is_listed_and_the_claim_is_explained(db_session
 
     def adjust(service, **values):
         version = get_account_version(db_session, initiative)
-        service(db_session, adjusting.Adjustment(story.actor, initiative, version, "Oanvänt."), **values)
+        service(db_session, adjustments.Adjustment(story.actor, initiative, version, "Oanvänt."), **values)
 
     story.run("2021-02-01")
-    adjust(adjusting.record_earlier_payment, amounts={FIRST: 150_000 * KR, SECOND: 128_000 * KR}, day=date(2018, 3, 1))
+    adjust(
+        adjustments.record_earlier_payment, amounts={FIRST: 150_000 * KR, SECOND: 128_000 * KR}, day=date(2018, 3, 1)
+    )
     used = {FIRST: 117_000 * KR, SECOND: 162_000 * KR}
     for _ in get_schedule(db_session, initiative).periods[:-1]:
         send_report(db_session, story.actor, initiative, used, accept=True)
@@ -31,7 +33,9 @@ def test_a_set_off_between_years_is_listed_and_the_claim_is_explained(db_session
     words = collapse_whitespace(story.office.get(f"/insatser/{initiative.id}/pengar/slutreglera").words)
     assert "12 000 kr mer än beviljat. Ska förbundet stå för det behöver styrelsen besluta om flytt" in words
 
-    adjust(adjusting.settle_initiative, claim=adjusting.Claim(18_000 * KR, date(2021, 3, 3), "Bankgiro", "670-6600"))
+    adjust(
+        adjustments.settle_initiative, claim=adjustments.Claim(18_000 * KR, date(2021, 3, 3), "Bankgiro", "670-6600")
+    )
 
     assert (
         "Använt enligt slutrapporten: 279 000 kr\n"

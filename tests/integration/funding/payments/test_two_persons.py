@@ -21,7 +21,7 @@ from app.funding.approvers.domain import list_confirmers
 from app.funding.approvers.services import confirm_approver
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.queries import get_account_version
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -62,10 +62,10 @@ def confirm(desk, confirmer, candidate, **typed):
 def send_request_with_new_account(desk, typist):
     request_values = RequestContent({STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund")
     actor, uploads = desk.actors[typist], [("Faktura.csv", b"a;b")]
-    row = requesting.save_request(
+    row = requests.save_request(
         desk.session, actor=actor, initiative=desk.found, version=0, content_entered=request_values, uploads=uploads
     )
-    desk.does(requesting.submit_request, typist, row)
+    desk.does(requests.submit_request, typist, row)
 
 
 def test_a_new_login_approves_only_after_a_third_person_has_confirmed_it(desk, give_login, outbox):
@@ -278,16 +278,16 @@ def test_a_new_login_and_its_giver_cannot_void_a_payment_together(desk, give_log
 
     def adjust(service, browser, **values):
         version = get_account_version(desk.session, desk.found)
-        return service(desk.session, adjusting.Adjustment(desk.actors[browser], desk.found, version, "Fel"), **values)
+        return service(desk.session, adjustments.Adjustment(desk.actors[browser], desk.found, version, "Fel"), **values)
 
-    payment = adjust(adjusting.record_earlier_payment, desk.clerk, amounts={STAFF: KR}, day=date(2017, 4, 3))
+    payment = adjust(adjustments.record_earlier_payment, desk.clerk, amounts={STAFF: KR}, day=date(2017, 4, 3))
     for asker, voider, code in (
         (desk.clerk, double, "approvers.unconfirmed"),
         (double, desk.clerk, "payment.same_striker"),
     ):
-        adjust(adjusting.request_voiding, asker, row=payment)
+        adjust(adjustments.request_voiding, asker, row=payment)
         with refused(desk.session, code):
-            adjust(adjusting.void_entry, voider, row=payment)
+            adjust(adjustments.void_entry, voider, row=payment)
 
 
 def test_only_a_waiting_login_is_confirmed_and_never_by_its_giver(desk, give_login):

@@ -6,7 +6,7 @@ import pytest
 
 from app.finance.ledger.queries import list_accruals
 from app.funding.payments import queries
-from app.funding.payments.services import adjusting, waivers
+from app.funding.payments.services import adjustments, waivers
 from tests.factories.economy import KR, RENT, STAFF
 from tests.integration.funding.payments.cashier import TODAY, Cashier, by_line
 from tests.integration.funding.payments.test_debts import list_waived, regrant
@@ -17,13 +17,13 @@ def waive_a_cut(db_session, clock, rent, last_year=2017):
     cashier = Cashier(db_session, clock, last_year)
     cashier.pay(staff=80_000, rent=rent)
     regrant(db_session, cashier.agreement.application, 70_000)
-    cashier.adjust(adjusting.void_entry, row=queries.list_outstanding_claims(db_session)[0])
-    cashier.adjust(adjusting.waive_debt, ore=10_000 * KR)
+    cashier.adjust(adjustments.void_entry, row=queries.list_outstanding_claims(db_session)[0])
+    cashier.adjust(adjustments.waive_debt, ore=10_000 * KR)
     return cashier
 
 
 def move_to_staff(cashier):
-    cashier.adjust(adjusting.move_between_lines, source=RENT, target=STAFF, ore=4_000 * KR)
+    cashier.adjust(adjustments.move_between_lines, source=RENT, target=STAFF, ore=4_000 * KR)
 
 
 def test_a_move_into_a_waived_line_replaces_the_waiver_and_leaves_the_debt(db_session, clock):
@@ -74,7 +74,7 @@ def test_a_waiver_is_not_taken_from_the_years_other_costs(db_session, clock):
 @pytest.mark.parametrize(("paid_vat", "claimed_vat"), [(20_000, [2_500, 3_750, 1_000]), (8_000, [1_000, 1_500, 400])])
 def test_a_claim_after_a_revision_has_the_moms_that_was_paid(db_session, clock, paid_vat, claimed_vat):
     cashier = Cashier(db_session, clock)
-    cashier.adjust(adjusting.record_earlier_payment, amounts=by_line(80_000), day=TODAY, vat_ore=paid_vat * KR)
+    cashier.adjust(adjustments.record_earlier_payment, amounts=by_line(80_000), day=TODAY, vat_ore=paid_vat * KR)
 
     for granted, vat in zip((70_000, 65_000, 76_000), claimed_vat, strict=True):
         regrant(db_session, cashier.agreement.application, granted)
@@ -88,8 +88,8 @@ def test_a_late_claim_for_an_earlier_year_is_in_both_years_receivables(db_sessio
     cashier = Cashier(db_session, clock, 2018)
     cashier.pay(staff=50_000)
     clock.stop("2019-01-20T12:00")
-    claim = adjusting.Claim(6_000 * KR, date(2019, 2, 20), "Bankgiro", "670-6600", may_exceed_debt=True)
-    cashier.adjust(adjusting.claim_repayment, claim=claim)
+    claim = adjustments.Claim(6_000 * KR, date(2019, 2, 20), "Bankgiro", "670-6600", may_exceed_debt=True)
+    cashier.adjust(adjustments.claim_repayment, claim=claim)
 
     (first,), (second,) = (list_accruals(db_session, year) for year in (2017, 2018))
 
@@ -99,19 +99,19 @@ def test_a_late_claim_for_an_earlier_year_is_in_both_years_receivables(db_sessio
 
 def test_waivers_are_not_voided_twice(db_session, clock):
     cashier = waive_a_cut(db_session, clock, rent=0)
-    cashier.adjust(adjusting.void_waivers)
+    cashier.adjust(adjustments.void_waivers)
 
     with cashier.refused("payment.changed"):
-        cashier.adjust(adjusting.void_waivers)
+        cashier.adjust(adjustments.void_waivers)
 
     assert cashier.account.owed == 10_000 * KR
 
 
 def test_only_the_latest_waiver_is_lowered_if_that_is_enough(db_session, clock):
     cashier = waive_a_cut(db_session, clock, rent=0)
-    cashier.adjust(adjusting.void_waivers)
+    cashier.adjust(adjustments.void_waivers)
     for kronor in (7_000, 3_000):
-        cashier.adjust(adjusting.waive_debt, ore=kronor * KR)
+        cashier.adjust(adjustments.waive_debt, ore=kronor * KR)
 
     waivers.lower_waivers(db_session, cashier.initiative, {STAFF: 1_000 * KR})
 

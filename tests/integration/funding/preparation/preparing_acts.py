@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.models import Application, Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.services import opinions, rounds
+from app.funding.preparation.services.opinions import member_opinions, rounds
 from app.kernel.core.actor import Actor, Role
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import World, actor_for
@@ -64,7 +64,7 @@ def send_opinion_for_member(
 ) -> None:
     """Write and send the opinion of one member organisation."""
     opinion = snapshot_opinion(session, application, index)
-    saved = opinions.save_opinion(
+    saved = member_opinions.save_opinion(
         session,
         actor=member(world, index),
         opinion_id=opinion.id,
@@ -74,7 +74,7 @@ def send_opinion_for_member(
         text=text,
     )
     session.flush()
-    opinions.send_opinion(session, actor=member(world, index), opinion_id=opinion.id, version=saved.version_id)
+    member_opinions.send_opinion(session, actor=member(world, index), opinion_id=opinion.id, version=saved.version_id)
     session.flush()
 
 

@@ -5,15 +5,18 @@ from datetime import date
 import pytest
 
 from app.funding.applications.domain import ApplicationState
-from app.funding.preparation.services import agenda as agenda_services
+from app.funding.preparation.services.board import agenda as agenda_services
 from app.funding.rulings import queries
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.queries.agenda import list_removal_entries
-from app.meetings.agenda.services import agenda, planning, restoring, summoning
+from app.meetings.agenda.queries.items.agenda import list_removal_entries
+from app.meetings.agenda.services.items import agenda, restore_item
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import outcomes, writing
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -54,14 +57,14 @@ def _detach_item_from_case(session, world, application, meeting):
 
 
 def _cancel(session, world, _application, meeting):
-    summoning.cancel_meeting(session, actor=cycle.office(world), meeting=meeting, reason="Sjukdom")
+    send_summons.cancel_meeting(session, actor=cycle.office(world), meeting=meeting, reason="Sjukdom")
 
 
 def _remove_paragraph(session, world, application, meeting):
     board.summon_and_open(session, world, meeting)
     facts = cycle.load_minutes_facts(session, meeting)
     row = next(paragraph for paragraph in facts.paragraphs if paragraph.case_id == application.case_id)
-    writing.remove_paragraph(session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id)
+    paragraph_edits.remove_paragraph(session, actor=cycle.office(world), meeting=meeting, paragraph_id=row.id)
 
 
 def _attest_without_decision(session, world, application, meeting):
@@ -97,7 +100,7 @@ def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, appli
     db_session.flush()
     (entry,) = list_removal_entries(db_session, meeting.id)
 
-    restoring.restore_removed(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
+    restore_item.restore_removed(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
 
     assert application.state is ApplicationState.ON_AGENDA
     assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on

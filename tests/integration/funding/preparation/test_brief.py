@@ -15,7 +15,7 @@ from app.funding.applications.domain import ApplicationState, DecisionKind, Stan
 from app.funding.applications.models import Application, Preparation
 from app.funding.preparation.documents import build_brief_context, build_official_letter, format_position_clause
 from app.funding.preparation.queries import for_board as board_queries
-from app.funding.preparation.services import agenda, briefs
+from app.funding.preparation.services.board import agenda, briefs
 from app.funding.rulings.documents import UNNAMED_SIGNATORY
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision, FundFrame

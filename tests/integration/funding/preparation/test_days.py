@@ -8,7 +8,8 @@ from sqlalchemy.orm.attributes import set_committed_value
 from app.funding.applications.domain import Stance
 from app.funding.applications.domain.opinions import Channel
 from app.funding.applying.services.corrections import correct_arrival_day
-from app.funding.preparation.services import meetings, recording
+from app.funding.preparation.services.group_meeting import meetings
+from app.funding.preparation.services.opinions import opinions_by_office
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import director_actor, get_latest_round
 from tests.support.effects import refused
@@ -24,7 +25,7 @@ def world(db_session):
 
 def test_nothing_is_prepared_before_the_application(db_session, world, application):
     round_, actor = get_latest_round(db_session, application), director_actor(world)
-    receipt = recording.Receipt(Channel.EMAIL, LAST_YEAR)
+    receipt = opinions_by_office.Receipt(Channel.EMAIL, LAST_YEAR)
     past = meetings.create_meeting(db_session, actor=actor, body_id=world.group.id, held_on=date(2016, 12, 1))
     db_session.flush()
 
@@ -33,7 +34,7 @@ def test_nothing_is_prepared_before_the_application(db_session, world, applicati
     with refused(db_session, "preparation.before_application"):
         meetings.add_matter(db_session, actor=actor, meeting_id=past.id, preparation_id=round_.id)
     with refused(db_session, "preparation.before_application"):
-        recording.record_opinion(
+        opinions_by_office.record_opinion(
             db_session, actor=actor, opinion_id=round_.opinions[0].id, receipt=receipt, stance=Stance.GRANT
         )
 

@@ -16,13 +16,14 @@ from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.queries import group_meetings as meeting_queries
-from app.funding.preparation.services import meetings, opinions, rounds
-from app.funding.preparation.services.links import check_request
+from app.funding.preparation.services.group_meeting import meetings
+from app.funding.preparation.services.opinions import member_opinions, rounds
+from app.funding.preparation.services.opinions.personal_links import check_request
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 from tests.factories import board
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_body, create_world
@@ -141,7 +142,7 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
 def test_report_lists_attendees_and_group_position(db_session, world, meeting):
     application = add_application_to_meeting(db_session, world, meeting)
     recused = snapshot_opinion(db_session, application, 4)
-    opinions.submit_opinion(db_session, actor=member(world, 4), opinion_id=recused.id, ground=Ground.OTHER)
+    member_opinions.submit_opinion(db_session, actor=member(world, 4), opinion_id=recused.id, ground=Ground.OTHER)
     rounds.set_position(
         db_session,
         actor=director_actor(world),
@@ -371,7 +372,7 @@ def test_every_link_that_a_member_of_the_group_is_offered_opens(client, sign_in,
         board.place_on_agenda(db_session, world, application)
     elif answer == "recusal":
         own = snapshot_opinion(db_session, application, 0)
-        opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
+        member_opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
     sign_in(client, world.group_users[0])
     statuses, links = {}, {meeting_url(meeting)}
     while links:

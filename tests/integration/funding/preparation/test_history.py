@@ -13,7 +13,9 @@ from app.funding.applications.domain import ApplicationState, DecisionKind, Stan
 from app.funding.applications.queries import find_section_row
 from app.funding.applying.services import completions, drafts
 from app.funding.preparation.domain import Ground
-from app.funding.preparation.services import agenda, briefs, meetings, opinions, rounds
+from app.funding.preparation.services.board import agenda, briefs
+from app.funding.preparation.services.group_meeting import meetings
+from app.funding.preparation.services.opinions import member_opinions, rounds
 from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings.domain import get_cell_field_name
 from app.funding.rulings.queries import find_decision_in_effect
@@ -134,7 +136,7 @@ def test_rule_k12_a_recusal_in_any_round_hides_the_earlier_position(
             client.post(f"{page_url(application)}/beredning/vidare", data={"body_id": group.id})
         if number == recused_round:
             own = snapshot_opinion(db_session, application, 0)
-            opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
+            member_opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
 
     for index, sees in enumerate((False, True)):
         sign_in(client, world.group_users[index])

@@ -16,7 +16,9 @@ from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.preparation import queries
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.queries import for_board as board_queries
-from app.funding.preparation.services import handover, meetings, opinions, rounds, sheet
+from app.funding.preparation.services.board import send_to_board
+from app.funding.preparation.services.group_meeting import meeting_page, meetings
+from app.funding.preparation.services.opinions import member_opinions, rounds
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.services import frame
@@ -25,7 +27,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
 from tests.factories import board, decisions
@@ -338,7 +340,7 @@ def test_rule_prep_a_member_sees_no_fields_and_only_what_her_opinion_opens(
         send_opinion_for_member(db_session, world, application, 1, text=f"Om {application.name}:\n- ett\n- två")
     send_opinion_for_member(db_session, world, applications[0], 0)
     own = snapshot_opinion(db_session, applications[1], 0)
-    opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
+    member_opinions.submit_opinion(db_session, actor=member(world, 0), opinion_id=own.id, ground=Ground.OTHER)
     post(client, TYPED | {"round2-notes": "Sagt i rummet.", "round3-ore_2017": ""})
     sign_in(other := new_client(), world.group_users[0])
 
@@ -450,7 +452,7 @@ def test_rule_k12_the_proposal_and_the_money_left_give_no_hidden_position_away(
     for index in (0, 3):
         own = snapshot_opinion(db_session, applications[1], index)
         about = {"opinion_id": own.id, "ground": Ground.OTHER}
-        opinions.submit_opinion(db_session, actor=member(world, index), **about)
+        member_opinions.submit_opinion(db_session, actor=member(world, index), **about)
     create_seat(db_session, world.group_users[3].person, Role.REGULAR, body=world.board)
     post(client, TYPED | {"do": f"agenda:{meeting.id}"})
 
@@ -482,7 +484,9 @@ def test_an_application_that_awaits_a_completion_stays_with_the_group(client, db
         db_session, actor=actor, application_id=awaiting.id, points=[("budget", "Ange hyran.")], due_on=date(2017, 3, 1)
     )
 
-    first, again = (handover.hand_over(db_session, actor=actor, meeting_id=1, board_meeting_id=None) for _ in range(2))
+    first, again = (
+        send_to_board.hand_over(db_session, actor=actor, meeting_id=1, board_meeting_id=None) for _ in range(2)
+    )
 
     assert first == again
     assert (first.proposed, first.awaiting_completion) == (["Steg för steg", "Skapande vardag"], ["Tidig kontakt"])
@@ -516,7 +520,7 @@ def test_a_report_of_an_earlier_release_is_not_queued_when_it_is_renewed(client,
     post(client, {"place": "Älvby"})
     db_session.expire_all()
 
-    handover.deliver_report(db_session, **about)
+    send_to_board.deliver_report(db_session, **about)
 
     assert db_session.get_one(GroupMeeting, 1).file_version.number == 2
     assert db_session.scalars(select(WaitingMatter)).all() == []
@@ -526,7 +530,9 @@ def test_no_money_is_counted_where_the_association_has_turned_it_off(db_session,
     get_association(db_session).hidden_features = [Feature.MONEY.value]
     db_session.flush()
 
-    assert sheet.load_sheet(db_session, db_session.get_one(GroupMeeting, 1), director_actor(world)).available == {}
+    assert (
+        meeting_page.load_sheet(db_session, db_session.get_one(GroupMeeting, 1), director_actor(world)).available == {}
+    )
 
 
 def test_nobody_is_told_of_a_move_to_a_day_that_has_passed(client, db_session, applications, outbox):
@@ -566,7 +572,7 @@ def test_a_proposal_that_is_refused_in_the_handover_names_its_application(client
     row.content = {**row.content, "purposes": []}  # a grant must serve a purpose of the law
 
     with pytest.raises(DomainError, match=r"group\.not_proposed") as refusal:
-        handover.hand_over(db_session, actor=director_actor(world), meeting_id=1, board_meeting_id=None)
+        send_to_board.hand_over(db_session, actor=director_actor(world), meeting_id=1, board_meeting_id=None)
 
     assert refusal.value.details["name"] == "Tidig kontakt"
     assert "7" in refusal.value.details["reasons"]

@@ -18,16 +18,18 @@ from app.funding.applications.models import GroupMeeting, Opinion
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.casework.services import intake
 from app.funding.preparation.notifications import send_receipts
-from app.funding.preparation.services import handover, meetings, rounds
+from app.funding.preparation.services.board import send_to_board
+from app.funding.preparation.services.group_meeting import meetings
+from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings.services.frame import set_frame
 from app.kernel.mail.outbox import has_become_secret
 from tests.factories.board import create_decided_application
 from tests.factories.people import create_body, create_world
-from tests.integration.funding.casework.test_amending import ask_about_budget
-from tests.integration.funding.casework.test_registering import FILE, drop, find_latest, submit
+from tests.integration.funding.casework.test_amendments import ask_about_budget
+from tests.integration.funding.casework.test_registration import FILE, drop, find_latest, submit
 from tests.integration.funding.preparation.preparing_acts import director_actor, get_latest_round, page_url
-from tests.integration.funding.preparation.test_reading import send
-from tests.integration.funding.preparation.test_summoning import PAGE, SUMMONS, find_link, mark, press
+from tests.integration.funding.preparation.test_application_page import send
+from tests.integration.funding.preparation.test_send_summons import PAGE, SUMMONS, find_link, mark, press
 from tests.support.emails import build_eml
 from tests.support.people import actor_of
 from tests.support.returned_links import quote_in_reply
@@ -97,7 +99,7 @@ def make_report(session, world, clock):
     clock.stop(f"{MEETS_ON}T13:00")
     session.expire_all()
     session.get(GroupMeeting, 1).present = "Gun Berg, Arbetsförmedlingen"
-    handover.hand_over(session, actor=director_actor(world), meeting_id=1, board_meeting_id=None)
+    send_to_board.hand_over(session, actor=director_actor(world), meeting_id=1, board_meeting_id=None)
 
 
 def test_a_quarter_costs_five_members_sixteen_emails(register, summon, new_client, clock, outbox, db_session, world):

@@ -6,7 +6,7 @@ from app.association.organisation.domain import BodyKind
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import ApplicationFile
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from app.kernel.core.actor import Role
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import create_body, create_seat, create_world

@@ -14,8 +14,8 @@ from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import CompletionRequest, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.queries import group_meetings as meeting_queries
-from app.funding.preparation.services import opinions, rounds
-from app.funding.preparation.services.rounds import list_own_recusal_hints
+from app.funding.preparation.services.opinions import member_opinions, rounds
+from app.funding.preparation.services.opinions.rounds import list_own_recusal_hints
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.mail.outbox import OutboxMessage
@@ -141,7 +141,7 @@ def test_the_application_goes_to_the_board_with_the_groups_position(db_session, 
     opinion = snapshot_opinion(db_session, application, 0)
     assert_refused(
         "preparation.none_open",
-        opinions.save_opinion,
+        member_opinions.save_opinion,
         db_session,
         actor=member(world, 0),
         opinion_id=opinion.id,

@@ -7,7 +7,7 @@ import pytest
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.preparation import queries
 from app.funding.preparation.queries import for_board as board_queries
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from tests.factories.applications import create_application
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (

@@ -17,8 +17,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.services.agenda import add_item
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.agenda.services.items.agenda import add_item
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
 from tests.factories import meetings
 from tests.factories.people import create_body, create_seat
 

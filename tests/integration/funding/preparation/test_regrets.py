@@ -13,7 +13,15 @@ from app.config import ImapSettings
 from app.funding.applications.models import GroupMeeting
 from tests.factories.people import create_person, create_seat
 from tests.integration.association.inbox.test_follow_ups import open_message
-from tests.integration.funding.preparation.test_summoning import GUEST, NEW, OCCASION, PAGE, SUMMONS, find_link, press
+from tests.integration.funding.preparation.test_send_summons import (
+    GUEST,
+    NEW,
+    OCCASION,
+    PAGE,
+    SUMMONS,
+    find_link,
+    press,
+)
 from tests.support.post import build_answer, build_calendar_mail
 
 DECLINE = {"do": "decline"}

@@ -11,11 +11,11 @@ from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.applying.services.submissions import withdraw_application
 from app.funding.casework.queries.workspace import list_events
-from app.funding.preparation.services import briefs
+from app.funding.preparation.services.board import briefs
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
-from app.kernel.text.rich_text import RichText
-from app.meetings.agenda.domain.by_link import Withheld, redact_summons
+from app.kernel.text.rich.rich_text import RichText
+from app.meetings.agenda.domain.summons.personal_links import Withheld, redact_summons
 from app.meetings.agenda.services import build_draft_context
 from tests.factories import board
 from tests.factories.applications import create_application

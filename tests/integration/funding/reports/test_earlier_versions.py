@@ -10,8 +10,8 @@ from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Collaborator
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
-from app.meetings.agenda.queries.agenda import list_annex_entities
-from app.meetings.agenda.services.reporting import report_record, take_up_records
+from app.meetings.agenda.queries.items.agenda import list_annex_entities
+from app.meetings.agenda.services.items.reported_records import report_record, take_up_records
 from app.reporting.annual_report.queries.contents import list_initiatives
 from tests.factories import meetings
 from tests.factories.reports import send_report

@@ -9,7 +9,7 @@ from itertools import product
 
 import pytest
 
-from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.domain.call_form import Rhythm
 from app.funding.figures.domain.goals import describe_goals_reached
 from app.funding.reports import queries, services
 from app.funding.reports.queries import load_situation

@@ -14,19 +14,20 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries as matter_queries
-from app.decisions.matters.services import stating
+from app.decisions.matters.services import late_rulings
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.preparation.services import agenda as agenda_services
+from app.funding.preparation.services.board import agenda as agenda_services
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError, EditConflict
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services import planning
-from app.meetings.minutes.services import freezing, session
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.minutes.services.lifecycle import open_and_close
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import board, cycle, decisions, earlier_release
 from tests.factories.applications import full_answers
 from tests.factories.meetings import create_meeting
@@ -161,8 +162,8 @@ def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(db_sessi
     meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
     board.enter_ruling(db_session, world, application)
     cycle.read_every_decision(db_session, world, meeting)
-    session.close_meeting(db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14))
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    open_and_close.close_meeting(db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14))
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world)[:-1]:
         cycle.sign(db_session, meeting, version, user)
     assert application.state is ApplicationState.ON_AGENDA
@@ -228,10 +229,10 @@ def test_rule_dec_one_person_cannot_enter_a_decision_after_signing_even_on_paper
     record_id = queries.find_paragraph_awaiting_ruling(db_session, application).record_id
     arguments = {"actor": cycle.office(world), "case_id": application.case_id, "record_id": record_id}
     rejection = board.build_ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
-    stated = stating.state_ruling(db_session, ruling=rejection, **arguments)
+    stated = late_rulings.state_ruling(db_session, ruling=rejection, **arguments)
 
     with pytest.raises(DomainError, match=r"matter\.same_person"):
-        stating.confirm_ruling(db_session, ruling_id=stated.id, **arguments)
+        late_rulings.confirm_ruling(db_session, ruling_id=stated.id, **arguments)
 
 
 def test_the_same_paragraph_twice_changes_nothing(db_session, world, application):

@@ -17,14 +17,14 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applying.services.submissions import withdraw_application
 from app.funding.preparation.documents import build_official_letter
-from app.funding.preparation.services import agenda as agenda_services
+from app.funding.preparation.services.board import agenda as agenda_services
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.models import GrantLine
 from app.funding.rulings.queries import frame as frame_queries
-from app.funding.rulings.services import following, frame, letters, proposals
+from app.funding.rulings.services import agenda_updates, frame, letters, proposals
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 from tests.factories import board, cycle, decisions
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
@@ -266,7 +266,7 @@ def test_an_application_on_no_agenda_has_no_item_to_follow_or_update(db_session,
     application = board.create_ready_application(db_session, world)
     board.propose(db_session, world, application)
 
-    for act in (following.update_item, proposals.restore_placed_proposal):
+    for act in (agenda_updates.update_item, proposals.restore_placed_proposal):
         with refused(db_session, "board.not_on_agenda"):
             act(db_session, actor=actor, application_id=application.id)
 

@@ -4,7 +4,7 @@ import pytest
 
 from app.association.register.domain.authority import SignedCorrection
 from app.decisions.matters import queries
-from app.decisions.matters.services.signed import on_corrected
+from app.decisions.matters.services.signed_paragraphs import on_corrected
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.forms.rulings import NUMBER_FIELD
 from tests.factories import cycle

@@ -20,17 +20,19 @@ from app.documents.screening import queries as screening
 from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.documents import build_official_letter
-from app.funding.preparation.services import briefs
+from app.funding.preparation.services.board import briefs
 from app.funding.rulings import queries
 from app.funding.rulings.models import FundFrame
 from app.funding.rulings.queries.agenda import find_attached_brief, find_difference, find_placement
 from app.funding.rulings.queries.frame import load_frame_facts
-from app.funding.rulings.services import following, letters
+from app.funding.rulings.services import agenda_updates, letters
 from app.kernel.core.clock import now
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries import find_last_summons_with_document, list_items_about_case
-from app.meetings.agenda.queries.agenda import list_removal_entries
-from app.meetings.agenda.services import agenda, planning, restoring, summoning
+from app.meetings.agenda.queries.items.agenda import list_removal_entries
+from app.meetings.agenda.services.items import agenda, restore_item
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons as summons_services
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_body, create_world
@@ -118,7 +120,7 @@ def test_the_briefs_of_one_summons_leave_the_same_money(db_session, world, clock
         "10 000 kr",
         "750 000 kr",
     ]
-    following.update_item(db_session, actor=cycle.office(world), application_id=applications[1].id)
+    agenda_updates.update_item(db_session, actor=cycle.office(world), application_id=applications[1].id)
     send_summons(db_session, world, meeting, after_version=1)
 
     assert list_left() == [660_000] * 3
@@ -172,7 +174,7 @@ def test_the_board_decides_what_was_sent_with_its_reason_and_year(db_session, wo
     board.summon_and_open(db_session, world, meeting)
     propose_part(db_session, world, application, 120_000)
     with pytest.raises(DomainError, match=r"board\.meeting_begun"):
-        following.update_item(db_session, actor=cycle.office(world), application_id=application.id)
+        agenda_updates.update_item(db_session, actor=cycle.office(world), application_id=application.id)
 
     board.close_and_attest(db_session, world, meeting)
 
@@ -237,7 +239,7 @@ def test_an_item_that_is_put_back_follows_the_proposal(db_session, world):
     propose_part(db_session, world, application, 120_000)
 
     (entry,) = list_removal_entries(db_session, meeting.id)
-    restoring.restore_removed(db_session, actor=actor, meeting=meeting, entry_id=entry.id)
+    restore_item.restore_removed(db_session, actor=actor, meeting=meeting, entry_id=entry.id)
 
     assert get_item(db_session, application).ruling["terms"]["ore_2017_0"] == 120_000 * KR
     assert read_money(db_session, application)["Om allt på dagordningen beviljas"] == 850_000 - 120_000
@@ -246,7 +248,7 @@ def test_an_item_that_is_put_back_follows_the_proposal(db_session, world):
 def test_the_item_of_a_reinstated_meeting_follows_the_proposal(db_session, world):
     meeting, actor = create_meeting(db_session, world), cycle.office(world)
     application = place(db_session, world, meeting, 140_000)
-    summoning.cancel_meeting(db_session, actor=actor, meeting=meeting, reason="Snöoväder")
+    summons_services.cancel_meeting(db_session, actor=actor, meeting=meeting, reason="Snöoväder")
     propose_part(db_session, world, application, 120_000)
 
     planning.reinstate_meeting(db_session, actor=actor, meeting=meeting)
@@ -326,7 +328,7 @@ def test_the_page_of_a_revised_summons_lists_the_changes_that_are_sent(db_sessio
     url = f"/sammantraden/{meeting.day.slug}/kallelse"
 
     page = office.get(url)
-    draft = summoning.build_draft_context(db_session, meeting)
+    draft = summons_services.build_draft_context(db_session, meeting)
     assert office.post(url, data=page.form() | {"late_accepted": "y"}).status_code == 303
 
     sent = find_last_summons_with_document(db_session, meeting.id).data

@@ -16,9 +16,9 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import requesting
-from app.funding.payments.services.reviewing import confirm_as_shown
-from app.funding.preparation.services.matter import ApplicationMatter
+from app.funding.payments.services import requests
+from app.funding.payments.services.confirmations import confirm_as_shown
+from app.funding.preparation.services.board.matter import ApplicationMatter
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
@@ -136,10 +136,10 @@ def test_reviewers_confirm_the_conditions_in_effect_and_explain_early_money(db_s
     assert CONDITION in client.get(f"/insatser/{initiative.id}/rekvirera").words
     kind, giro = payments.load_payee(db_session, initiative).giros[0].split()
     content = RequestContent({Key("Medfinansiering", 2018): 1000 * KR}, "Lön", kind, giro, "Bo")
-    row = requesting.save_request(
+    row = requests.save_request(
         db_session, actor=clerk, initiative=initiative, version=0, content_entered=content, uploads=[("a.pdf", PDF)]
     )
-    requesting.submit_request(db_session, actor=clerk, row=row, version=row.version_id)
+    requests.submit_request(db_session, actor=clerk, row=row, version=row.version_id)
     db_session.commit()
     assert {"punkt": CONDITION} in row.frozen["avser"]
     for url in (f"/insatser/{initiative.id}/pengar", row.place):
@@ -169,9 +169,9 @@ def test_reviewers_confirm_the_conditions_in_effect_and_explain_early_money(db_s
     assert "Villkoren har ändrats efter granskningen" in client.get(row.place).words
     approval = {"actor": actor_for(world.chair), "row": row, "version": row.version_id}
     with pytest.raises(DomainError) as raised:
-        requesting.approve_request(db_session, **approval)
+        requests.approve_request(db_session, **approval)
     assert raised.value.code == "payment.conditions"
-    requesting.approve_request(db_session, review=confirm_as_shown(db_session, row), **approval)
+    requests.approve_request(db_session, review=confirm_as_shown(db_session, row), **approval)
     assert (row.checked_conditions, row.approved_conditions) == ([corrected.id], [latest.id])
     assert {"punkt": "Rapport i juni"} in row.frozen["avser"]
 

@@ -22,12 +22,12 @@ from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import InitiativeState
-from app.funding.initiatives.queries import granted as grant_queries
+from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.ledger.queries import read_entries, sum_granted
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments, requests
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling, Stage, build_clauses, normalise_ruling
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
@@ -292,27 +292,27 @@ class Ledger:
 
     def entry(self):
         version = payments.get_account_version(self.session, self.initiative)
-        return adjusting.Adjustment(self.office, self.initiative, version, "Enligt samtal")
+        return adjustments.Adjustment(self.office, self.initiative, version, "Enligt samtal")
 
     def check(self, kronor):
         owner = actor_for(self.owner)
         giro = payments.load_payee(self.session, self.initiative).giros[0].split()
         request_values = RequestContent({STAFF: kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
-        row = requesting.save_request(
+        row = requests.save_request(
             self.session, actor=owner, initiative=self.initiative, version=0, content_entered=request_values
         )
-        requesting.submit_request(self.session, actor=owner, row=row, version=row.version_id)
-        requesting.mark_request_checked(self.session, actor=self.office, row=row, version=row.version_id)
+        requests.submit_request(self.session, actor=owner, row=row, version=row.version_id)
+        requests.mark_request_checked(self.session, actor=self.office, row=row, version=row.version_id)
         return row
 
     def approve(self, row):
         chair = actor_for(self.world.chair)
-        requesting.approve_request(self.session, actor=chair, row=row, version=row.version_id)
+        requests.approve_request(self.session, actor=chair, row=row, version=row.version_id)
         return row
 
     def pay(self, kronor):
         amounts = {STAFF: kronor * KR}
-        adjusting.record_earlier_payment(self.session, self.entry(), amounts=amounts, day=time.today())
+        adjustments.record_earlier_payment(self.session, self.entry(), amounts=amounts, day=time.today())
 
     def cut_staff_to(self, kronor, **expected):
         ruling = grant_in_part({(2017, 1): kronor, (2017, 2): 20_000})
@@ -345,13 +345,13 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
 
 def test_a_listed_payment_is_held_and_reported_until_the_office_stops_it(db_session, ledger):
     request = ledger.approve(ledger.check(80_000))
-    payment_list = requesting.create_payment_list(db_session, actor=ledger.office)
+    payment_list = requests.create_payment_list(db_session, actor=ledger.office)
 
     ledger.cut_staff_to(50_000, violations=["I2"])
 
     assert request.state is RequestState.APPROVED
     with pytest.raises(DomainError, match="held"):
-        requesting.mark_list_paid(db_session, actor=ledger.office, listed=payment_list, day=time.today())
+        requests.mark_list_paid(db_session, actor=ledger.office, listed=payment_list, day=time.today())
 
 
 def test_the_claim_follows_each_cut_below_what_is_paid(db_session, ledger):
@@ -367,7 +367,7 @@ def test_the_claim_follows_each_cut_below_what_is_paid(db_session, ledger):
 
 def test_the_frame_does_not_get_released_money_twice(db_session, ledger):
     ledger.pay(40_000)
-    adjusting.release_to_frame(db_session, ledger.entry(), amounts={STAFF: 30_000 * KR})
+    adjustments.release_to_frame(db_session, ledger.entry(), amounts={STAFF: 30_000 * KR})
 
     ledger.cut_staff_to(60_000)
 
@@ -377,7 +377,7 @@ def test_the_frame_does_not_get_released_money_twice(db_session, ledger):
 
 def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_client, sign_in):
     ledger.pay(40_000)
-    adjusting.move_between_lines(db_session, ledger.entry(), source=STAFF, target=RENT, ore=5_000 * KR)
+    adjustments.move_between_lines(db_session, ledger.entry(), source=STAFF, target=RENT, ore=5_000 * KR)
     assert_refused(db_session, ledger.application, REFERRAL, "revision.signed_postponed")
 
     revise(db_session, ledger.application, REJECTION)
@@ -397,7 +397,7 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
             assert CAUSE in collapse_whitespace(client.get(address).words)
 
     amounts = {STAFF: 40_000 * KR}
-    adjusting.record_repayment(db_session, ledger.entry(), amounts=amounts, day=time.today(), to_frame=True)
+    adjustments.record_repayment(db_session, ledger.entry(), amounts=amounts, day=time.today(), to_frame=True)
     assert (ledger.claims, ledger.account.owed, get_frame(db_session)) == ([], 0, {})
 
 

@@ -5,7 +5,7 @@ import pytest
 from app.funding.initiatives.queries import list_all_initiatives
 from app.imports.existing_data import queries
 from app.imports.existing_data.domain.drafts import MoveState
-from app.imports.existing_data.services import saving
+from app.imports.existing_data.services import save
 from tests.factories import board
 from tests.factories.moving import submit_review, upload_for_import
 from tests.factories.people import create_world
@@ -40,8 +40,8 @@ def test_the_review_and_the_save_refuse_a_row_and_name_the_cause(db_session, wor
 
     assert cause in " ".join(review.words.split())
     (draft,) = queries.list_imports(db_session, MoveState.DRAFT)
-    with pytest.raises(saving.RowsRefusedError) as refusal:
-        saving.save_import(db_session, actor=None, move=draft)
+    with pytest.raises(save.RowsRefusedError) as refusal:
+        save.save_import(db_session, actor=None, move=draft)
     assert [list(faults) for faults in refusal.value.refusals.values()] == [[field]]
     assert not list_all_initiatives(db_session)
 

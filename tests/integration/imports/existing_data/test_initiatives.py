@@ -33,7 +33,7 @@ from tests.factories.changes import Story, collapse_whitespace
 from tests.factories.moving import DATA, submit_review, upload_for_import
 from tests.factories.people import create_login, create_person, create_seat, create_world
 from tests.factories.reports import send_report
-from tests.integration.funding.casework.test_registering import drop, find_latest, submit
+from tests.integration.funding.casework.test_registration import drop, find_latest, submit
 
 pytestmark = pytest.mark.thorough(reason="an association imports once; CI has the import pages")
 

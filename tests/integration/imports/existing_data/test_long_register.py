@@ -13,9 +13,10 @@ from app.association.register.services import records as register_records
 from app.imports.existing_data.domain import drafts
 from app.imports.existing_data.models import Move
 from app.imports.existing_data.queries import load_import_context
-from app.imports.existing_data.services import KINDS, drafting, progress, saving, undo
+from app.imports.existing_data.services import KINDS, progress, save, undo
+from app.imports.existing_data.services import drafts as draft_services
 from app.imports.existing_data.services import register as register_import
-from app.imports.existing_data.services.reading import read_file
+from app.imports.existing_data.services.file_reader import read_file
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, counters, outages
 from app.kernel.database.storage import get_storage
@@ -33,8 +34,8 @@ FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
 
 def import_register(session):
     reading = read_file("diarium.csv", FILE.encode(), load_import_context(session), KINDS["register"])
-    move = drafting.add_to_draft(session, actor=None, readings=[reading])
-    saving.save_import(session, actor=None, move=move)
+    move = draft_services.add_to_draft(session, actor=None, readings=[reading])
+    save.save_import(session, actor=None, move=move)
     return move
 
 

@@ -16,9 +16,10 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.members import add_body
 from app.imports.existing_data.domain import drafts
 from app.imports.existing_data.models import Move
-from app.imports.existing_data.services import KINDS, drafting, saving, undo
+from app.imports.existing_data.services import KINDS, save, undo
+from app.imports.existing_data.services import drafts as draft_services
+from app.imports.existing_data.services.file_reader import Reading
 from app.imports.existing_data.services.progress import count_done
-from app.imports.existing_data.services.reading import Reading
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
@@ -170,11 +171,11 @@ def test_unreadable_files_are_named_and_the_rest_is_imported(db_session, office)
 def test_draft_is_deleted_when_cancelled_or_stale(db_session, clock, office):
     given_up, forgotten = (upload_for_import(office, text=HEAD + ASA).request.path for _ in range(2))
     office.post(f"{given_up}/avbryt")
-    drafting.discard_stale_drafts(db_session)
+    draft_services.discard_stale_drafts(db_session)
     assert [office.get(url).status_code for url in (given_up, forgotten)] == [404, 200]
 
     clock.move(days=drafts.DRAFT_DAYS + 1)
-    drafting.discard_stale_drafts(db_session)
+    draft_services.discard_stale_drafts(db_session)
     assert db_session.scalar(select(Move)) is None
 
 
@@ -195,14 +196,14 @@ def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, lo
     waiting = submit_review(office, review)
     assert "Sparar: 0 av 26 rader" in waiting.words
     db_session.commit()
-    saving.save_next_queued_import()
+    save.save_next_queued_import()
     refused = office.get(f"{waiting.request.path}?sida=3")
     assert "Bo Alm: Välj vilken medlem" in refused.words
     assert imported_names(db_session) == []
 
     submit_review(office, refused, **{"25.member_organisation": "tallvik"})
     db_session.commit()
-    saving.save_next_queued_import()
+    save.save_next_queued_import()
     assert "26 nya." in office.get(waiting.request.path).words
 
 
@@ -312,7 +313,7 @@ def test_a_scan_and_too_many_files_are_refused(db_session, office):
 
     readings = [Reading("a", refusal="b")] * (drafts.MAX_FILES + 1)
     with pytest.raises(DomainError, match="too_many"):
-        drafting.add_to_draft(db_session, actor=None, readings=readings)
+        draft_services.add_to_draft(db_session, actor=None, readings=readings)
 
 
 def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office, low_row_limits):
@@ -386,7 +387,7 @@ def test_progress_is_reported_before_the_storage_folder_exists(db_session, offic
         progress_values.add(count_done(move_id))
 
     event.listen(Session, "before_commit", record_progress)
-    saving.save_next_queued_import()
+    save.save_next_queued_import()
     event.remove(Session, "before_commit", record_progress)
 
     assert drafts.MAX_SYNCHRONOUS_ROWS in progress_values
@@ -442,23 +443,23 @@ def test_an_import_waits_out_a_full_disk_and_is_a_draft_again_after_a_fault(db_s
 
     fail_next_commit(OSError(errno.ENOSPC, "No space left on device"))
     with pytest.raises(OSError, match="No space"):
-        saving.save_next_queued_import()
+        save.save_next_queued_import()
     assert "Sparar: 0 av 1" in office.get(path).words
 
     db_session.commit()
     fail_next_commit(ZeroDivisionError())
-    saving.save_next_queued_import()
+    save.save_next_queued_import()
     assert office.get(path).heading == "Granska importen"
     assert imported_names(db_session) == []
 
 
 def test_a_second_worker_changes_nothing_in_an_import_that_is_saved(db_session, office):
     path, move_id = queue_import(db_session, office)
-    saving.save_next_queued_import()
+    save.save_next_queued_import()
 
-    saving.save_next_queued_import()
-    saving._save_queued_import(move_id)
-    saving.store_save_errors(db_session, move_id=move_id, error=DomainError("moving_in.failed"))
+    save.save_next_queued_import()
+    save._save_queued_import(move_id)
+    save.store_save_errors(db_session, move_id=move_id, error=DomainError("moving_in.failed"))
 
     assert "1 ny." in office.get(path).words
 
@@ -474,7 +475,7 @@ def test_corrections_touch_only_the_rows_that_were_sent(db_session, office):
         f"{register.id}-1": drafts.RowCorrection({"heading": "Planen"}, left_out=False),
         f"{register.id}-1-1": drafts.RowCorrection({}, left_out=True),
     }
-    drafting.save_corrections(db_session, move_id=move.id, corrections=corrections)
+    draft_services.save_corrections(db_session, move_id=move.id, corrections=corrections)
 
     case = drafts.deserialize_row(KINDS["register"].by_name, register.rows[1])
     assert (case["heading"], people.rows) == ("Planen", before)

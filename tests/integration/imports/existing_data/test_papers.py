@@ -22,7 +22,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain, audit_log, counters
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.agenda.queries.agenda import list_item_entities, load_agenda
+from app.meetings.agenda.queries.items.agenda import list_item_entities, load_agenda
 from app.meetings.agenda.services import create_meeting, list_offers
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes import services as legacy_services

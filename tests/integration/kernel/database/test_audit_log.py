@@ -12,7 +12,7 @@ from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.kernel.database.db import Base
-from app.kernel.database.editing import ensure_current
+from app.kernel.database.edit_conflicts import ensure_current
 from tests.support import people
 
 

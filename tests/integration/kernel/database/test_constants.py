@@ -12,7 +12,7 @@ from sqlalchemy.dialects import sqlite
 
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body
-from app.kernel.database.prepared import execute, prepared
+from app.kernel.database.prepared_statements import execute, prepared
 
 NAMES = ["lsg", "o'brien", "100%", ":id", "lsg') OR ('a' = 'a"]
 

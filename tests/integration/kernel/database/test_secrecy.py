@@ -27,11 +27,14 @@ from app.kernel.mail import delivery, statuses, transport
 from app.kernel.mail.outbox import Clearance, queue_mail, to_attachment
 from app.meetings.agenda.domain import ItemDetails, ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
-from app.meetings.agenda.services import agenda, annexes, restoring, waiting, withdrawing
+from app.meetings.agenda.services.annexes import annex_files, annex_withdrawal
+from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.exchange import export_meeting
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import make_extract, outcomes, writing
+from app.meetings.minutes.services import make_extract
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import board, cycle
 from tests.factories import meetings as make
 from tests.integration.after_the_meeting import world
@@ -172,7 +175,7 @@ def test_a_secret_decision_is_only_named_or_else_its_item_is_secret(
     if is_marked_first:
         mark_case(case_id=case.id, serial=serial)
 
-    item = do(waiting.take_up_matter, meeting=meeting, waiting_id=find_in_case(db_session, WaitingMatter).id)
+    item = do(waiting_matters.take_up_matter, meeting=meeting, waiting_id=find_in_case(db_session, WaitingMatter).id)
     mark_case(case_id=case.id, serial=serial)
 
     assert decision.label in item.background_words
@@ -204,9 +207,9 @@ def test_a_removed_item_keeps_its_summons_secret_and_is_not_quoted_in_the_next(
 def test_a_copy_follows_a_later_mark_until_the_office_clears_its_own(db_session, world, do, mark_item):
     original = do(agenda.add_item, meeting=make.create_meeting(db_session, world), heading="Omplacering av Tuva")
     later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
-    early_copy = do(waiting.copy_item, meeting=later, item_id=original.id)
+    early_copy = do(waiting_matters.copy_item, meeting=later, item_id=original.id)
     mark_item(original)
-    late_copy = do(waiting.copy_item, meeting=later, item_id=original.id)
+    late_copy = do(waiting_matters.copy_item, meeting=later, item_id=original.id)
     assert (early_copy.secrecy, late_copy.secrecy) == ("", PROVISION)
     assert set(secrecy.map_grounds(db_session, AgendaItem)) == {original.id, early_copy.id, late_copy.id}
 
@@ -301,16 +304,16 @@ def test_an_items_mark_covers_its_sub_items_and_no_others(db_session, world, do,
 @pytest.mark.parametrize("heading", ["Varning till Tuva", "Personalärende"], ids=["as added", "renamed"])
 def test_the_decision_on_the_agenda_is_secret_while_it_quotes_a_secret_addition(db_session, world, do, heading):
     meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
-    added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
-    decision = do(writing.write_additions_to_agenda_decision, meeting=meeting)
+    added = do(paragraph_edits.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
+    decision = do(paragraph_edits.write_additions_to_agenda_decision, meeting=meeting)
     added.heading = heading
     do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
     assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id, decision.id}
     with pytest.raises(DomainError) as refusal:
-        do(writing.remove_paragraph, meeting=meeting, paragraph_id=added.id)
+        do(paragraph_edits.remove_paragraph, meeting=meeting, paragraph_id=added.id)
     assert refusal.value.code == "minutes.secret_is_quoted"
 
-    do(writing.write_additions_to_agenda_decision, meeting=meeting)
+    do(paragraph_edits.write_additions_to_agenda_decision, meeting=meeting)
 
     assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id}
     assert "att ytterligare ett ärende tas upp" in decision.texts[0]
@@ -318,13 +321,13 @@ def test_the_decision_on_the_agenda_is_secret_while_it_quotes_a_secret_addition(
 
 def test_a_reworded_decision_on_the_agenda_stays_secret_while_it_quotes_anything(db_session, world, do):
     meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
-    added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
-    decision = do(writing.write_additions_to_agenda_decision, meeting=meeting)
-    writing.replace_typed_clauses(db_session, decision, [decision.texts[0].replace("godkänna", "fastställa")])
+    added = do(paragraph_edits.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
+    decision = do(paragraph_edits.write_additions_to_agenda_decision, meeting=meeting)
+    paragraph_edits.replace_typed_clauses(db_session, decision, [decision.texts[0].replace("godkänna", "fastställa")])
     added.heading = "Personalärende"
     do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
 
-    do(writing.write_additions_to_agenda_decision, meeting=meeting)
+    do(paragraph_edits.write_additions_to_agenda_decision, meeting=meeting)
 
     assert "Tuva" in decision.texts[1]
     assert set(secrecy.map_grounds(db_session, Paragraph)) == {added.id, decision.id}
@@ -337,11 +340,11 @@ def restore_last(session, world, meeting, action, restore):
 
 def test_a_restored_paragraph_is_still_behind_closed_doors(db_session, world, do):
     meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
-    added = do(writing.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
+    added = do(paragraph_edits.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
     do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
-    do(writing.remove_paragraph, meeting=meeting, paragraph_id=added.id)
+    do(paragraph_edits.remove_paragraph, meeting=meeting, paragraph_id=added.id)
 
-    restore_last(db_session, world, meeting, "paragraph_removed", writing.restore_paragraph)
+    restore_last(db_session, world, meeting, "paragraph_removed", paragraph_edits.restore_paragraph)
 
     secret = [db_session.get_one(Paragraph, key).heading for key in secrecy.map_grounds(db_session, Paragraph)]
     assert secret == ["Varning till Tuva"]
@@ -350,9 +353,9 @@ def test_a_restored_paragraph_is_still_behind_closed_doors(db_session, world, do
 def test_a_restored_item_still_follows_its_original(db_session, world, do, mark_item):
     original = do(agenda.add_item, meeting=make.create_meeting(db_session, world), heading="Omplacering av Tuva")
     later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
-    copy = do(waiting.copy_item, meeting=later, item_id=original.id)
+    copy = do(waiting_matters.copy_item, meeting=later, item_id=original.id)
     do(agenda.remove_item, meeting=later, item_id=copy.id)
-    restore_last(db_session, world, later, "item_removed", restoring._restore_item)
+    restore_last(db_session, world, later, "item_removed", restore_item._restore_item)
 
     mark_item(original)
 
@@ -378,7 +381,7 @@ def test_a_sub_item_stays_secret_when_it_is_parted_from_its_item(db_session, wor
     else:
         do(agenda.remove_item, meeting=meeting, item_id=item.id)
         mark_item(parent, "")
-        restore_last(db_session, world, meeting, "item_removed", restoring._restore_item)
+        restore_last(db_session, world, meeting, "item_removed", restore_item._restore_item)
 
     assert db_session.scalar(select(AgendaItem.secrecy).filter_by(heading="Tuva")) == PROVISION
 
@@ -389,7 +392,9 @@ def test_only_a_sent_annex_keeps_its_removed_items_mark_and_the_office_can_take_
 ):
     meeting = make.create_meeting(db_session, world)
     item = do(agenda.add_item, meeting=meeting, heading="Personal")
-    annex = do(annexes.add_annex, meeting=meeting, item_id=item.id, title="Rapport", filename="a.pdf", content=make.PDF)
+    annex = do(
+        annex_files.add_annex, meeting=meeting, item_id=item.id, title="Rapport", filename="a.pdf", content=make.PDF
+    )
     file = annex.file_version
     mark_item(item)
     if is_sent:
@@ -399,7 +404,7 @@ def test_only_a_sent_annex_keeps_its_removed_items_mark_and_the_office_can_take_
 
     assert bool(secrecy.list_grounds(db_session, file)) is is_sent
     if is_sent:
-        do(withdrawing.unmark_file, meeting=meeting, file_id=file.id)
+        do(annex_withdrawal.unmark_file, meeting=meeting, file_id=file.id)
         assert secrecy.list_grounds(db_session, file) == []
 
 
@@ -415,7 +420,7 @@ def test_the_meetings_own_mark_follows_a_tabled_paragraph(db_session, world, do,
     )
     board.close_and_attest(db_session, world, meeting)
     matter = find_in_case(db_session, WaitingMatter)
-    item = do(waiting.take_up_matter, meeting=make.create_meeting(db_session, world), waiting_id=matter.id)
+    item = do(waiting_matters.take_up_matter, meeting=make.create_meeting(db_session, world), waiting_id=matter.id)
 
     mark_case(case_id=meeting.case_id)
 
@@ -440,7 +445,12 @@ def test_published_minutes_stay_public_though_a_secret_item_has_them_as_an_annex
 ):
     version = publish(cycle.create_attested_minutes(db_session, world)[0], Verdict.MASK)
     item = do(agenda.add_item, meeting=make.create_meeting(db_session, world), heading="Personal")
-    do(annexes.attach_stored_files, meeting=item.meeting, item_id=item.id, papers=[("Protokoll", version.word_id, "")])
+    do(
+        annex_files.attach_stored_files,
+        meeting=item.meeting,
+        item_id=item.id,
+        papers=[("Protokoll", version.word_id, "")],
+    )
 
     mark_item(item)
 

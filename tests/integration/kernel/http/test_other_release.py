@@ -16,7 +16,7 @@ from tests.integration.funding.preparation.preparing_acts import (
     snapshot_opinion,
 )
 from tests.integration.funding.preparation.test_meeting_page import URL, create_round_of_three
-from tests.integration.funding.preparation.test_opinion_links import list_links
+from tests.integration.funding.preparation.test_personal_links import list_links
 
 pytestmark = pytest.mark.usefixtures("clock")
 POSITION = {"round1-stance": "Tillstyrker delvis", "round1-ore": "222 000", "round1-text": "Gruppens <b>skäl</b>."}

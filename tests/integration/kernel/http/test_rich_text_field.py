@@ -6,9 +6,9 @@ import pytest
 from werkzeug.datastructures import MultiDict
 
 from app.kernel.http import forms
-from app.kernel.text.editor_tree import build_tree
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.editor_tree import build_tree
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
 
 OLDER = RichText("**Hela** planen\n- Ett", notation=Notation.MARKED)
 BOLD = {"stycke": "Hela planen", "utseende": [{"fran": 0, "till": 4, "fet": True}]}

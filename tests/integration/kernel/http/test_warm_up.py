@@ -5,7 +5,7 @@ from flask import Flask
 
 from app.kernel.http import warm_up
 from app.kernel.http.components import ComponentsExtension
-from app.kernel.text import lemmas
+from app.kernel.text import search_keys
 
 
 @pytest.fixture
@@ -74,7 +74,7 @@ def test_a_cache_that_is_damaged_or_cannot_be_written_stops_nothing(folder, tmp_
 
 
 def test_the_saved_dictionary_is_used_unless_it_is_damaged(tmp_path):
-    built = lemmas.load_dictionary()
+    built = search_keys.load_dictionary()
     warm_up.load_dictionary(tmp_path / "missing")
     warm_up.load_dictionary(tmp_path)
     [file] = tmp_path.iterdir()
@@ -83,10 +83,10 @@ def test_the_saved_dictionary_is_used_unless_it_is_damaged(tmp_path):
     for damaged in (b"", content[:1000], content[:5000] + b"damage" + content[5006:]):
         file.write_bytes(damaged)
         warm_up.load_dictionary(tmp_path)
-        assert lemmas.load_dictionary() is built
+        assert search_keys.load_dictionary() is built
 
     warm_up.load_dictionary(tmp_path)
-    saved = lemmas.load_dictionary()
-    lemmas.load_dictionary(built)
+    saved = search_keys.load_dictionary()
+    search_keys.load_dictionary(built)
     assert saved is not built
     assert (len(saved), saved["insatserna"]) == (len(built), "insats")

@@ -10,7 +10,7 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
-from app.association.inbox.services import fetching
+from app.association.inbox.services import fetch_job
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds import KALLELSE
@@ -119,7 +119,7 @@ def test_the_backlog_gives_way_to_an_awaited_job_but_not_for_ever(longest_hold, 
 
 
 def test_post_waits_neither_for_its_turn_to_start_nor_for_an_awaited_job(running, monkeypatch):
-    assert fetching.fetch_post in worker.punctual_jobs
+    assert fetch_job.fetch_post in worker.punctual_jobs
     is_converting, is_fetched, batches = threading.Event(), threading.Event(), [False, True]
     monkeypatch.setattr(worker, "Precedence", partial(worker.Precedence, 3600))
 

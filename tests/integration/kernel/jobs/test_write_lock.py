@@ -21,8 +21,8 @@ from app.kernel.jobs import worker
 from app.site.public import services as public
 from app.site.search import services as search
 from app.site.search.models import SearchEntry, SearchFileWord, SearchWord
+from app.site.search.services import file_indexer
 from app.site.search.services import files as search_files
-from app.site.search.services import reading
 from tests.factories import cycle, office_files
 from tests.integration.funding.calls.test_own_forms import create_published_call
 from tests.integration.site.public import test_by_mail as by_mail
@@ -157,8 +157,8 @@ def test_a_long_file_is_indexed_in_batches(as_worker, db_session, monkeypatch, w
     register_file(db_session, office_files.pdf("Inledning om budget", "Ett nytt växthus", "Avtal om lokaler"))
 
     with as_worker(), counting_between_transactions("search_passage") as counts:
-        assert reading.read_next_file()
-        assert not reading.read_next_file()
+        assert file_indexer.read_next_file()
+        assert not file_indexer.read_next_file()
 
     assert counts == {0, 1, 2, 3}
     assert {"avtal", "budget", "växthus"} <= set(db_session.scalars(select(SearchFileWord.word)))

@@ -11,7 +11,7 @@ from app.association.register.models import Record
 from app.association.register.services import cases as register_cases
 from app.documents.files.models import FileVersion
 from app.documents.screening.models import FileScan
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.documents.sealing import services as sealing
 from app.documents.sealing.services import export_job, keys
 from app.imports.existing_data.services import progress
@@ -29,7 +29,7 @@ from app.kernel.mail.transport import FolderMailer
 from app.kernel.ops import backup, cleanup, file_lock
 from app.records.erasure import services as erasure
 from app.site.search.models import SearchFile
-from app.site.search.services.reading import read_next_file
+from app.site.search.services.file_indexer import read_next_file
 from tests.integration.records.erasure.conftest import GROUND
 from tests.support import s3
 from tests.support.installations import empty_app, run, store

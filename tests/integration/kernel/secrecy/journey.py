@@ -18,12 +18,12 @@ from app.kernel.core.settings import settings
 from app.kernel.jobs import worker
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import list_waiting_matters
-from app.meetings.agenda.services import waiting
+from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.services import confirm_text
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
-from app.records.record_requests.services import answering
+from app.records.record_requests.services import answers
 from tests.conftest import Clock
 from tests.factories import cycle
 from tests.factories.meetings import create_meeting
@@ -236,7 +236,7 @@ class Journey:
     def take_up(self) -> None:
         meeting = self.desk.next_meeting
         for matter in list_waiting_matters(self.desk.session, body_id=meeting.body_id, day=meeting.held_on):
-            self.desk.do(waiting.take_up_matter, meeting=meeting, waiting_id=matter.id)
+            self.desk.do(waiting_matters.take_up_matter, meeting=meeting, waiting_id=matter.id)
 
     def publish_register(self) -> None:
         page = self.desk.open("/diarium/publikt")
@@ -253,5 +253,5 @@ class Journey:
             outcome = Outcome.PARTLY_GIVEN if len(asked) > 1 else Outcome.GIVEN
             for record_id in asked:
                 answer = Answer(outcome, Delivery.EMAIL, REQUESTER, frozenset({record_id}), PROVISION)
-                desk.attempt(answering.answer_request, request_id=request.id, answer=answer, release_reason=reason)
+                desk.attempt(answers.answer_request, request_id=request.id, answer=answer, release_reason=reason)
         self.work()

@@ -10,8 +10,9 @@ from typing import NamedTuple
 from sqlalchemy import Column, MetaData
 
 from app.decisions.public_minutes.models import PublishedVersion
-from app.meetings.agenda.services import agenda, annexes
-from app.meetings.minutes.services import outcomes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.minutes.services.decision import outcomes
 from tests.integration.kernel.secrecy import stories
 from tests.integration.kernel.secrecy.desk import get_address
 from tests.integration.kernel.secrecy.stories import Story
@@ -51,7 +52,7 @@ def mark_item(story: Story) -> None:
 
 def mark_annex(story: Story) -> None:
     story.desk.do(
-        annexes.edit_annex, meeting=story.desk.meeting, number=story.annex.number, title="", secrecy=PROVISION
+        annex_files.edit_annex, meeting=story.desk.meeting, number=story.annex.number, title="", secrecy=PROVISION
     )
 
 
@@ -59,7 +60,7 @@ def mark_and_remove(story: Story) -> None:
     desk = story.desk
     if isinstance(story, stories.WrongAnnex):
         mark_annex(story)
-        desk.do(annexes.remove_annex, meeting=desk.meeting, number=story.annex.number)
+        desk.do(annex_files.remove_annex, meeting=desk.meeting, number=story.annex.number)
     else:
         mark_item(story)
         desk.do(agenda.remove_item, meeting=desk.meeting, item_id=story.item.id)

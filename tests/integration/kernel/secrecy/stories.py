@@ -12,13 +12,13 @@ from app.decisions.assignments import services as assignments
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.governing.domain import GoverningKind
-from app.decisions.governing.services import keeping
+from app.decisions.governing.services import document_edits
 from app.decisions.own_duties import services as own_duties
 from app.decisions.per_capsulam import services as per_capsulam
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.finance.budget import services as budgets
-from app.finance.budget.services import consulting
+from app.finance.budget.services import consultation
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import Colleague
@@ -26,22 +26,23 @@ from app.funding.applying.services import drafts, invitations, submissions
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.queries.group_meetings import list_group_meetings
 from app.funding.preparation.queries.summonses import list_points
-from app.funding.preparation.services import planning as group_planning
-from app.funding.preparation.services import rounds
-from app.funding.preparation.services import summoning as group_summoning
-from app.funding.preparation.services.meetings import plan_meetings
+from app.funding.preparation.services.group_meeting import send_summons, summons_content
+from app.funding.preparation.services.group_meeting.meetings import plan_meetings
+from app.funding.preparation.services.opinions import rounds
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex
-from app.meetings.agenda.services import agenda, annexes, waiting
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda, waiting_matters
 from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
-from app.meetings.minutes.domain.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import added_files, outcomes, writing
-from app.reporting.annual_report.services import adopting, audits, sending
-from app.reporting.annual_report.services.sending import Recipient
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.paragraphs import added_files, paragraph_edits
+from app.reporting.annual_report.services import adoption, audits, dispatch
+from app.reporting.annual_report.services.dispatch import Recipient
 from tests.factories import board, cycle, year_documents
 from tests.factories.applications import create_application, full_answers
 from tests.factories.office_files import pdf
@@ -114,7 +115,7 @@ class Story:
 
     def add_annex(self) -> None:
         paper = self.build_paper("annex")
-        self.annex = self.desk.do(annexes.add_annex, meeting=self.desk.meeting, item_id=self.item.id, **paper)
+        self.annex = self.desk.do(annex_files.add_annex, meeting=self.desk.meeting, item_id=self.item.id, **paper)
 
     def add_record(self) -> None:
         file = self.desk.do(files.store, kind="bilaga", media_type=PDF, **self.build_paper("record's file"))
@@ -130,11 +131,11 @@ class Story:
     def publish_styrdokument(self) -> int:
         """Return its case's id."""
         paper = self.build_paper("styrdokument")
-        facts = keeping.DocumentFacts(paper["title"], GoverningKind.OTHER, is_public=True)
-        decided = keeping.DecidedVersion(
-            keeping.Upload(paper["filename"], paper["content"]), "Styrelsen", clock.today()
+        facts = document_edits.DocumentFacts(paper["title"], GoverningKind.OTHER, is_public=True)
+        decided = document_edits.DecidedVersion(
+            document_edits.Upload(paper["filename"], paper["content"]), "Styrelsen", clock.today()
         )
-        return self.desk.do(keeping.add_document, facts=facts, decided=decided).case_id
+        return self.desk.do(document_edits.add_document, facts=facts, decided=decided).case_id
 
     def do_in_paragraph(self, service: Callable[..., Any], **arguments: Any) -> Any:
         return self.desk.do(service, meeting=self.desk.meeting, paragraph_id=self.paragraph.id, **arguments)
@@ -144,7 +145,7 @@ class Story:
         minutes = cycle.load_minutes_facts(self.desk.session, self.desk.meeting)
         paragraph = minutes.by_id(self.paragraph.id)
         self.do_in_paragraph(
-            writing.save_paragraph,
+            paragraph_edits.save_paragraph,
             version=paragraph.version,
             heading=paragraph.heading,
             background=paragraph.background,
@@ -175,18 +176,18 @@ class GroupMet(Story):
         (self.meeting,) = desk.do(
             plan_meetings, body_id=desk.world.group.id, days=[day], occasion=Occasion(time(13), time(15))
         )
-        desk.do(group_planning.add_points, meeting=self.meeting, headings=[f"Om {self.plant('point')}"])
+        desk.do(summons_content.add_points, meeting=self.meeting, headings=[f"Om {self.plant('point')}"])
         (point,) = list_points(desk.session, self.meeting.id)
         point.note = f"Gruppen talade om {self.plant('note')}."
-        desk.do(group_planning.add_file, point=point, filename="Bilaga.pdf", content=pdf(f"Om {self.plant('file')}"))
-        self.case_id = desk.do(group_summoning.get_or_open_case_id, meeting=self.meeting)
+        desk.do(summons_content.add_file, point=point, filename="Bilaga.pdf", content=pdf(f"Om {self.plant('file')}"))
+        self.case_id = desk.do(send_summons.get_or_open_case_id, meeting=self.meeting)
 
     def proceed(self) -> None:
-        self.desk.do(group_summoning.send_summons, meeting_id=self.meeting.id)
+        self.desk.do(send_summons.send_summons, meeting_id=self.meeting.id)
 
     def finish(self) -> None:
         self.meeting.present = "Gun Berg"
-        self.desk.do(group_summoning.send_notes, meeting_id=self.meeting.id)
+        self.desk.do(send_summons.send_notes, meeting_id=self.meeting.id)
 
 
 class Ordinary(Story):
@@ -253,7 +254,7 @@ class Copied(Tabled):
     """An item that is copied to the next meeting, with its annex, before the first is summoned."""
 
     def proceed(self) -> None:
-        self.desk.do(waiting.copy_item, meeting=self.desk.next_meeting, item_id=self.item.id, with_annexes=True)
+        self.desk.do(waiting_matters.copy_item, meeting=self.desk.next_meeting, item_id=self.item.id, with_annexes=True)
 
     def write(self) -> None:
         pass
@@ -360,13 +361,13 @@ class Reported(Story):
     def follow_up(self) -> None:
         desk = self.desk
         self.document = year_documents.create_frozen_report(desk.session, desk.world)
-        desk.do(adopting.place_on_agenda, document_id=self.document.id, meeting_id=desk.next_meeting.id)
+        desk.do(adoption.place_on_agenda, document_id=self.document.id, meeting_id=desk.next_meeting.id)
         year_documents.decide(desk.session, self.document)
-        desk.do(waiting.take_case_off_agenda, case_id=self.document.case_id)
+        desk.do(waiting_matters.take_case_off_agenda, case_id=self.document.case_id)
         year_documents.sign_on_paper(desk.session, desk.world, self.document, slice(None))
         audit = {"auditor": "Rolf Revelj", "day": clock.today(), "file": year_documents.AUDIT}
         desk.do(audits.register_audit_report, document_id=self.document.id, **audit)
-        desk.attempt(sending.set_published, document_id=self.document.id, public=True)
+        desk.attempt(dispatch.set_published, document_id=self.document.id, public=True)
         self.send("registrator1@alvbygden.example")
 
     def finish(self) -> None:
@@ -374,7 +375,7 @@ class Reported(Story):
 
     def send(self, address: str) -> None:
         recipients = [Recipient("Registratorn", address)]
-        self.desk.attempt(sending.send_document, document_id=self.document.id, recipients=recipients)
+        self.desk.attempt(dispatch.send_document, document_id=self.document.id, recipients=recipients)
 
 
 class Budgeted(Story):
@@ -385,7 +386,7 @@ class Budgeted(Story):
         desk.do(budgets.create_draft, year=2018)
         desk.fill("/budget/2018/1/andra", **{"state-0": "6 000 000", "individual-0": "5 000 000"})
         emails = {desk.world.members[0].id: "samrad@alvbygden.example"}
-        desk.do(consulting.send_proposal, year=2018, due_on=desk.next_meeting.held_on, message="", emails=emails)
+        desk.do(consultation.send_proposal, year=2018, due_on=desk.next_meeting.held_on, message="", emails=emails)
         desk.fill("/budget/2018/1/styrelsen", meeting=desk.meeting.id)
         self.item = desk.session.query(AgendaItem).order_by(AgendaItem.id.desc()).first()
         self.add_annex()
@@ -431,7 +432,7 @@ class Received(Story):
         desk = self.desk
         file_id = self.record.files[0].file_version.id
         papers = [("Ett brev", file_id, "")]
-        desk.do(annexes.attach_stored_files, meeting=desk.meeting, item_id=self.item.id, papers=papers)
+        desk.do(annex_files.attach_stored_files, meeting=desk.meeting, item_id=self.item.id, papers=papers)
         other_case = desk.do(register_cases.open_case, heading="Ett annat ärende")
         desk.do(register_records.register_record, case_id=other_case.id, content="Kopia", file_version_ids=[file_id])
 
@@ -446,7 +447,7 @@ class Governed(Story):
             heading, self.desk.meeting.held_on, is_for_board=True, proposal=f"behålla {self.plant('proposal')}"
         )
         (matter,) = self.desk.do(own_duties.add_duty, facts=facts, case_id=self.case_id).matters
-        self.item = self.desk.do(waiting.take_up_matter, meeting=self.desk.meeting, waiting_id=matter.id)
+        self.item = self.desk.do(waiting_matters.take_up_matter, meeting=self.desk.meeting, waiting_id=matter.id)
 
 
 class Passage(Story):

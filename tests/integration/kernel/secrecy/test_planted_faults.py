@@ -9,7 +9,7 @@ from app.association.register.models import Case
 from app.kernel.database import db, holds, secrecy
 from app.kernel.http.authz import PUBLIC, requires
 from app.kernel.mail import outbox
-from app.records.record_requests.services import answering
+from app.records.record_requests.services import answers
 from tests.integration.kernel.secrecy.journey import Journey
 from tests.integration.kernel.secrecy.markers import Door
 from tests.integration.kernel.secrecy.sources import SCENARIOS, find_source_columns
@@ -54,8 +54,8 @@ def test_a_careless_public_page_that_nothing_links_to_is_caught(make_app, clock)
 
 def test_a_release_that_does_not_ask_is_caught(app, db_session, clock, monkeypatch):
     journey = prepare(app, db_session, clock)
-    monkeypatch.setattr(answering, "list_findings", lambda *_: [])
-    monkeypatch.setattr(answering.secret_files, "find_approval", lambda *_: secrecy.Approval(("",)))
+    monkeypatch.setattr(answers, "list_findings", lambda *_: [])
+    monkeypatch.setattr(answers.secret_files, "find_approval", lambda *_: secrecy.Approval(("",)))
 
     journey.release_records()
 

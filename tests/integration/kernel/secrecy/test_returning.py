@@ -8,11 +8,15 @@ from app.association.register.domain import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.services import cases as register_cases
 from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
-from app.meetings.agenda.domain.not_held import NotHeldCause
-from app.meetings.agenda.queries import agenda as items
-from app.meetings.agenda.services import agenda, annexes, planning, summoning, waiting
+from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
+from app.meetings.agenda.queries.items import agenda as items
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda, waiting_matters
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons as summons_services
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import not_held, outcomes
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.lifecycle import not_held
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import create_world
@@ -32,10 +36,10 @@ class Scene:
 
     def enqueue(self, heading="Lokalen", reason=WaitingReason.WISHED):
         values = {"reason": reason, "kind": ItemKind.DECISION, "heading": heading}
-        return waiting.enqueue_matter(self.session, actor=self.actor, body_id=self.first.body_id, **values)
+        return waiting_matters.enqueue_matter(self.session, actor=self.actor, body_id=self.first.body_id, **values)
 
     def take_up(self, matter, meeting):
-        return waiting.take_up_matter(self.session, actor=self.actor, meeting=meeting, waiting_id=matter.id)
+        return waiting_matters.take_up_matter(self.session, actor=self.actor, meeting=meeting, waiting_id=matter.id)
 
     def place(self, application, meeting):
         board.place_on_agenda(self.session, self.world, application, meeting)
@@ -45,10 +49,12 @@ class Scene:
         on_item = {"actor": self.actor, "meeting": item.meeting, "item_id": item.id}
         details = ItemDetails(secrecy=PROVISION)
         agenda.edit_item(self.session, **on_item, version=item.version_id, background=TEXT, details=details)
-        annexes.add_annex(self.session, **on_item, filename="Bud.txt", content=b"Bud", title="Budet", secrecy=OF_ANNEX)
+        annex_files.add_annex(
+            self.session, **on_item, filename="Bud.txt", content=b"Bud", title="Budet", secrecy=OF_ANNEX
+        )
 
     def cancel(self, meeting):
-        summoning.cancel_meeting(self.session, actor=self.actor, meeting=meeting, reason="Snöoväder")
+        summons_services.cancel_meeting(self.session, actor=self.actor, meeting=meeting, reason="Snöoväder")
 
     def clear(self, item):
         on_item = {"actor": self.actor, "meeting": item.meeting, "item_id": item.id}
@@ -153,7 +159,7 @@ def test_the_agenda_says_what_did_not_come_along(as_user, scene, application):
     ruling = MatterRuling.from_json(former.ruling)
     proposal = AgendaMatter(application.case_id, former.heading, background="En ny text.", ruling=ruling)
 
-    waiting.put_case_on_agenda(scene.session, scene.actor, scene.second.id, proposal)
+    waiting_matters.put_case_on_agenda(scene.session, scene.actor, scene.second.id, proposal)
 
     words = as_user(scene.world.director).get("/sammantraden/2017-03-24/dagordning").words
     assert f"Där har det en annan text. Bilagor som inte har följt med: ”{title}”" in words
@@ -228,7 +234,9 @@ def test_a_decided_item_does_not_mark_another_in_its_case(scene, clock, is_decid
         clock.stop("2017-02-24 15:00")
         cycle.freeze_and_sign(scene.session, scene.world, cycle.close(scene.session, scene.world, scene.first))
 
-    waiting.put_case_on_agenda(scene.session, scene.actor, scene.second.id, AgendaMatter(case_id, "Årsredovisning"))
+    waiting_matters.put_case_on_agenda(
+        scene.session, scene.actor, scene.second.id, AgendaMatter(case_id, "Årsredovisning")
+    )
 
     item = items.find_item_about_case(scene.session, meeting_id=scene.second.id, case_id=case_id)
     assert item.secrecy == ("" if is_decided else PROVISION)

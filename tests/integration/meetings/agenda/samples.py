@@ -1,6 +1,6 @@
 """Sample form data, URLs and helpers for the agenda page tests."""
 
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 
 DAY = "/sammantraden/2017-02-24"
 NEW = {

@@ -1,6 +1,6 @@
 """Warnings on the meeting page about an incomplete or unsuitable agenda."""
 
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.integration.meetings.agenda.samples import DAY
 
 ONLY_FIXED = "Dagordningen har bara de fasta ärendena"

@@ -8,8 +8,8 @@ from werkzeug.datastructures import MultiDict
 from app.association.register.services import cases as register_cases
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import MeetingEvent
-from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services.agenda import add_item
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.services.items.agenda import add_item
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, ITEM, item_form, item_id, open_item
 

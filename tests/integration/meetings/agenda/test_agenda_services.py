@@ -8,9 +8,10 @@ from app.kernel.database import audit_log
 from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
-from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.services import annexes
-from app.meetings.agenda.services.agenda import add_item, edit_item, move_item, order_items, remove_item
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items.agenda import add_item, edit_item, move_item, order_items, remove_item
 from tests.factories import meetings as make
 
 
@@ -135,11 +136,11 @@ def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meet
 
 def test_autosave_is_not_listed_among_the_meeting_events(db_session, meeting, add, edit):
     item = add("Budget")
-    events = len(sending.load_history(db_session, meeting))
+    events = len(deliveries.load_history(db_session, meeting))
 
     edit(item, background="Halvvägs", autosaved=True)
 
-    assert len(sending.load_history(db_session, meeting)) == events
+    assert len(deliveries.load_history(db_session, meeting)) == events
     assert next(iter(audit_log.list_entries(db_session, item))).action == agenda.AUTOSAVED
 
 
@@ -166,11 +167,11 @@ def test_moving_changes_the_order_but_no_version(db_session, director, meeting, 
 def test_moving_the_first_item_up_changes_nothing(db_session, director, meeting, add):
     add("Budget")
     first = agenda.list_item_entities(db_session, meeting.id)[0]
-    before = sending.load_history(db_session, meeting)
+    before = deliveries.load_history(db_session, meeting)
 
     move_item(db_session, actor=director, meeting=meeting, item_id=first.id, step=-1)
 
-    assert sending.load_history(db_session, meeting) == before
+    assert deliveries.load_history(db_session, meeting) == before
 
 
 def test_an_unknown_item_cannot_be_moved(db_session, director, meeting):
@@ -199,7 +200,7 @@ def test_a_dragged_order_is_kept(db_session, director, meeting):
 
 def test_removed_items_text_is_kept_in_the_audit_log(db_session, director, meeting, add):
     item = add("Budget", background="Text", clauses=["fastställa"])
-    annexes.add_annex(
+    annex_files.add_annex(
         db_session, actor=director, meeting=meeting, item_id=item.id, filename="budget.pdf", content=make.PDF
     )
 
@@ -239,8 +240,8 @@ def test_a_conflict_over_text_that_no_page_has_numbered_quotes_both_as_they_are(
 
 def test_removing_the_annex_of_a_ruling_takes_no_other_annex(db_session, director, meeting, add):
     where = {"actor": director, "meeting": meeting, "item_id": add("Budget").id}
-    annex = annexes.add_annex(db_session, filename="Budget.txt", content=b"Budget", **where)
+    annex = annex_files.add_annex(db_session, filename="Budget.txt", content=b"Budget", **where)
 
-    annexes.set_ruling_annex(db_session, paper=None, **where)
+    annex_files.set_ruling_annex(db_session, paper=None, **where)
 
     assert [row.id for row in agenda.list_annexes(db_session, meeting.id)] == [annex.id]

@@ -12,16 +12,17 @@ from app.documents.files.models import PdfCopy
 from app.documents.files.services import copies
 from app.documents.pdf import ConversionError
 from app.documents.screening.queries import list_file_findings
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.kernel.core.errors import DomainError
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox as mail
 from app.kernel.ops.backup import find_referenced_files
-from app.meetings.agenda.services import agenda, annexes
-from app.meetings.packets.services import making
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.packets.services import build_job
 from tests.factories import meetings as make
 from tests.factories import office_files, other_formats
-from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
+from tests.integration.meetings.agenda.test_personal_links import PROVISION, get_papers_link, set_papers_by_link
 from tests.integration.site.search.test_files import run_worker, search
 
 DAY = "/sammantraden/2017-02-24"
@@ -33,7 +34,7 @@ def add(db_session, director, meeting):
 
     def add_annex(filename, content):
         place = {"actor": director, "meeting": meeting, "item_id": item.id}
-        annex = annexes.add_annex(db_session, filename=filename, content=content, **place)
+        annex = annex_files.add_annex(db_session, filename=filename, content=content, **place)
         db_session.commit()
         return annex
 
@@ -55,7 +56,7 @@ def send(db_session, world, director, meeting, outbox):
 
 def convert_all(session):
     session.commit()
-    while making.convert_next_annex():
+    while build_job.convert_next_annex():
         pass
 
 
@@ -144,7 +145,7 @@ def test_every_form_of_an_annex_is_withheld_with_the_original(app, db_session, a
     db_session.add(PdfCopy(source_sha256=secret.file_version.sha256, pdf_sha256=copy))
     link = send()
     db_session.commit()
-    making.convert_next_annex()
+    build_job.convert_next_annex()
     rules = [rule.rule for rule in app.url_map.iter_rules() if rule.endpoint.startswith("by_link.annex")]
     endings = [rule.partition("<int:number>")[2].replace("<int:page>", "1") for rule in rules]
 
@@ -180,7 +181,7 @@ def test_a_received_file_with_macros_is_kept_but_not_handed_on(db_session, direc
         )
         place = {"actor": director, "meeting": meeting, "item_id": item.id}
         yield lambda: mail.to_attachment(file)
-        yield lambda: annexes.attach_stored_files(db_session, papers=[("Brev", file.id, "")], **place)
+        yield lambda: annex_files.attach_stored_files(db_session, papers=[("Brev", file.id, "")], **place)
 
     for way in hand_on(other_formats.XLS):
         way()

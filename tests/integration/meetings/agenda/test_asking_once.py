@@ -4,13 +4,13 @@ from datetime import date
 
 import pytest
 
-from app.meetings.agenda.queries.agenda import load_agenda
-from app.meetings.agenda.services import planning
-from app.meetings.minutes.services import writing
+from app.meetings.agenda.queries.items.agenda import load_agenda
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
-from tests.integration.meetings.agenda.test_references import Desk
+from tests.integration.meetings.agenda.test_annex_references import Desk
 from tests.integration.meetings.agenda.test_summons_notes import press, read_notes
 
 PROPOSAL = "Förslag till beslut:\natt godkänna bokslutet"
@@ -74,7 +74,7 @@ def test_answers_at_the_summons_hold_on_every_page_until_the_text_changes(desk, 
     paragraphs = cycle.load_minutes_facts(desk.session, desk.meeting).paragraphs
     paragraph = next(each for each in paragraphs if each.agenda_item_id == item_id)
     texts = {"heading": "Bokslut", "background": "Styrelsen läste bilaga 7.", "clauses": paragraph.clauses}
-    desk.run(writing.save_paragraph, paragraph_id=paragraph.id, version=paragraph.version, **texts)
+    desk.run(paragraph_edits.save_paragraph, paragraph_id=paragraph.id, version=paragraph.version, **texts)
     assert len(desk.list_lock_warnings()) == 1
 
 

@@ -10,8 +10,10 @@ from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Summons
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, annexes, summoning
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 
 pytestmark = pytest.mark.both_databases
@@ -44,7 +46,7 @@ def test_three_clicks_at_once_send_one_summons(app, db_session, world, director,
     db_session.commit()
 
     def send(session):
-        summoning.send_summons(
+        send_summons.send_summons(
             session,
             actor=director,
             meeting=queries.get_meeting(session, meeting_id),
@@ -66,7 +68,7 @@ def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, d
     db_session.commit()
 
     def attach(session):
-        annexes.add_annex(
+        annex_files.add_annex(
             session,
             actor=director,
             meeting=queries.get_meeting(session, meeting_id),

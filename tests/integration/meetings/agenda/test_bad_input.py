@@ -4,7 +4,8 @@ import pytest
 from sqlalchemy import func, select
 
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import agenda, sending
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.queries.summons import deliveries
 from tests.integration.meetings.agenda.samples import DAY, ITEM, NEW
 
 
@@ -113,7 +114,7 @@ def test_unknown_person_or_invitee_role_invites_nobody(office, db_session, world
 
     office.post(f"{DAY}/kallade", data=cleared_fields | invalid_fields)
 
-    assert sending.load_convened(db_session, meeting).others == ()
+    assert deliveries.load_convened(db_session, meeting).others == ()
 
 
 def test_a_lapsed_login_keeps_what_was_written(client, meeting):

@@ -9,10 +9,10 @@ from app.association.organisation.models import Seat
 from app.kernel.core.actor import Role
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import InviteePart
-from app.meetings.agenda.queries import by_link, sending
-from app.meetings.agenda.queries.invited import find_convener
-from app.meetings.agenda.services import planning
-from app.meetings.minutes.queries.writing import list_invited_guests
+from app.meetings.agenda.queries.summons import deliveries, personal_links
+from app.meetings.agenda.queries.summons.guests import find_convener
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.minutes.queries.draft_rows import list_invited_guests
 from tests.factories import meetings as make
 from tests.factories.people import create_person, create_seat
 from tests.integration.meetings.agenda.samples import DAY
@@ -33,7 +33,7 @@ def change_director(session, world):
 
 
 def map_invited(session, meeting):
-    return {row.name: row.part for row in sending.list_invitees(session, meeting)}
+    return {row.name: row.part for row in deliveries.list_invitees(session, meeting)}
 
 
 def test_the_new_director_is_summoned_and_the_former_gets_no_link(db_session, world, meeting):
@@ -41,7 +41,7 @@ def test_the_new_director_is_summoned_and_the_former_gets_no_link(db_session, wo
 
     assert map_invited(db_session, meeting) == {"Nora Vidmark": "other", "Inga Stolt": "for_information"}
     assert list_invited_guests(db_session, meeting.id) == [nora]
-    assert world.director.person_id not in by_link.list_entitled_person_ids(db_session, meeting)
+    assert world.director.person_id not in personal_links.list_entitled_person_ids(db_session, meeting)
 
 
 def test_a_moved_meeting_summons_the_director_of_its_new_day(db_session, world, director, meeting):
@@ -62,7 +62,7 @@ def test_the_office_can_invite_a_former_director_and_leave_out_an_official(db_se
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=invited)
 
     assert map_invited(db_session, meeting) == {"Maj Lindell": "other", "Nora Vidmark": "other"}
-    assert director.person_id in by_link.list_entitled_person_ids(db_session, meeting)
+    assert director.person_id in personal_links.list_entitled_person_ids(db_session, meeting)
 
 
 def test_the_convener_follows_the_chair(db_session, world):
@@ -96,6 +96,6 @@ def test_a_sent_summons_needs_revising_and_the_notice_can_be_left_out(
 
     recipients = {message.recipient for message in outbox()[sent_count:]}
     assert nora.email in recipients
-    stored_ids = {row.person_id for row in sending.list_invitee_entities(db_session, meeting.id)}
+    stored_ids = {row.person_id for row in deliveries.list_invitee_entities(db_session, meeting.id)}
     assert stored_ids == {nora.id, world.administrator.person_id}
     assert (world.director.email in recipients) is not leaves_out

@@ -16,7 +16,8 @@ from app.association.organisation.queries import get_association
 from app.config import ImapSettings
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.message import build_message
-from app.meetings.agenda.services import planning, summoning
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 
 STOCKHOLM = ZoneInfo("Europe/Stockholm")
@@ -100,7 +101,7 @@ def test_an_update_moves_the_same_event_and_a_cancellation_takes_it_away(
     clock.move(days=1)
     make.send_summons(db_session, world, seed)
     clock.move(days=1)
-    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="För få kan komma")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=seed, reason="För få kan komma")
     first, moved, cancelled = member_emails()
     calendar_client = CalendarClient()
 
@@ -179,7 +180,7 @@ def test_cancellation_keeps_the_original_organizer(db_session, world, director, 
     for message in outbox():
         message.calendar = message.calendar.replace(world.association.email, original_organizer)
     sent_count = len(outbox())
-    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
     organisers = {str(get_event(c)["organizer"]) for c in parse_calendars(outbox()[sent_count:])}
     assert organisers == {f"mailto:{original_organizer}"}

@@ -5,7 +5,7 @@ from datetime import date
 from sqlalchemy import select
 
 from app.association.organisation.models import Seat
-from app.meetings.agenda.services import planning
+from app.meetings.agenda.services.meeting import planning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 

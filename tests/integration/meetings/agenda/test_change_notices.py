@@ -10,18 +10,20 @@ from app.association.register.models import Record
 from app.kernel.core import clock as real_clock
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
-from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending
-from app.meetings.agenda.queries.replies import list_upcoming_replies
-from app.meetings.agenda.routes.tasks import list_summons_tasks
-from app.meetings.agenda.services import agenda, change_notices, outside
-from app.meetings.agenda.services.replying import give_answer
-from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending
+from app.meetings.agenda.queries.summons.replies import list_upcoming_replies
+from app.meetings.agenda.routes.meeting.tasks import list_summons_tasks
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.meeting import change_notices
+from app.meetings.agenda.services.summons import sent_elsewhere
+from app.meetings.agenda.services.summons.replies import give_answer
+from app.meetings.minutes.queries import draft_rows
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
 from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY
-from tests.integration.meetings.agenda.test_replying import edit_meeting
+from tests.integration.meetings.agenda.test_replies import edit_meeting
 
 APRIL = "/sammantraden/2017-04-07"
 
@@ -123,7 +125,7 @@ def test_an_answer_to_another_time_counts_nowhere(office, db_session, world, dir
         (None, None)
     }
     open_meeting(db_session, actor=director, meeting=summoned)
-    present_ids = [row.person_id for row in writing.list_attendances(db_session, summoned.id) if row.present]
+    present_ids = [row.person_id for row in draft_rows.list_attendances(db_session, summoned.id) if row.present]
     assert world.chair.person_id in present_ids
 
 
@@ -185,7 +187,7 @@ def test_a_day_within_the_notice_period_must_be_confirmed(office, db_session, su
 
 def test_after_a_summons_outside_the_office_tells_them_itself(office, db_session, director, meeting, outbox, due):
     sending = OutsideSending(real_clock.today(), OutsideMethod.POST)
-    outside.record_outside_summons(db_session, actor=director, meeting=meeting, outside=sending, after_version=0)
+    sent_elsewhere.record_outside_summons(db_session, actor=director, meeting=meeting, outside=sending, after_version=0)
     assert "Meddela själv" in office.get(f"{DAY}/andra").words
 
     office.post(f"{DAY}/stall-in", data={"reason": "Snöoväder"})

@@ -6,8 +6,9 @@ from sqlalchemy import select
 
 from app.meetings.agenda.domain import ItemDetails
 from app.meetings.agenda.models import ItemCopy, WaitingMatter
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, carrying, restoring, summoning, waiting
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.items import agenda, requeue, restore_item, waiting_matters
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-04-21/dagordning/som-forra"
@@ -69,11 +70,11 @@ def test_an_item_is_moved_with_its_text_annexes_and_mark(db_session, world, dire
 def test_a_moved_item_does_not_return_as_a_waiting_matter(db_session, world, director, meeting):
     later, last = (make.create_meeting(db_session, world, held_on=date(2017, month, 21)) for month in (4, 6))
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Resepolicy")
-    summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Storm.", carry=[item.id])
+    send_summons.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Storm.", carry=[item.id])
     matter = db_session.scalars(select(WaitingMatter)).one()
-    carried = waiting.take_up_matter(db_session, actor=director, meeting=later, waiting_id=matter.id)
+    carried = waiting_matters.take_up_matter(db_session, actor=director, meeting=later, waiting_id=matter.id)
 
-    carrying.move_item(db_session, actor=director, meeting=later, item_id=carried.id, target=last)
+    requeue.move_item(db_session, actor=director, meeting=later, item_id=carried.id, target=last)
 
     [moved] = [row for row in item_queries.load_agenda(db_session, last.id) if row.heading == "Resepolicy"]
     assert matter.agenda_item_id == moved.id
@@ -87,12 +88,12 @@ def test_rule_o3_a_restored_item_is_the_original_of_its_copy_again(db_session, w
     next_meeting = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     about = {"actor": director, "meeting": meeting}
     item_id = agenda.add_item(db_session, heading="Personal", **about).id
-    copy = waiting.copy_item(db_session, actor=director, meeting=next_meeting, item_id=item_id)
+    copy = waiting_matters.copy_item(db_session, actor=director, meeting=next_meeting, item_id=item_id)
     agenda.remove_item(db_session, item_id=item_id, **about)
     assert list_copies(db_session) == []
 
     (entry,) = item_queries.list_removal_entries(db_session, meeting.id)
-    restoring.restore_removed(db_session, entry_id=entry.id, **about)
+    restore_item.restore_removed(db_session, entry_id=entry.id, **about)
 
     assert list_copies(db_session) == [(item_id, copy.id)]
 
@@ -102,7 +103,7 @@ def test_rule_o3_a_standing_item_is_copied_without_a_link_to_its_original(db_ses
     opening = item_queries.list_item_entities(db_session, meeting.id)[0]
     opening.heading = "Välkomna"
 
-    waiting.copy_agenda(
+    waiting_matters.copy_agenda(
         db_session, actor=director, meeting=next_meeting, source=meeting, items=[opening.id], with_texts=False
     )
 

@@ -5,9 +5,9 @@ import re
 import pytest
 
 from app.kernel.mail.outbox import change_recipient
-from app.meetings.agenda.services import by_link
-from app.meetings.agenda.services.replying import build_reply_url
-from app.meetings.agenda.services.resending import list_unreached
+from app.meetings.agenda.services.summons import personal_links
+from app.meetings.agenda.services.summons.replies import build_reply_url
+from app.meetings.agenda.services.summons.resend_summons import list_unreached
 from tests.factories import meetings as make
 
 SUMMONS = "/sammantraden/2017-02-24/kallelse"
@@ -16,7 +16,7 @@ NEW = "ratt@example.org"
 
 @pytest.fixture
 def person(db_session, world, director, meeting):
-    by_link.turn_on_links(db_session, actor=director)
+    personal_links.turn_on_links(db_session, actor=director)
     make.send_summons(db_session, world, meeting, reply_link=build_reply_url)
     db_session.commit()
     return world.chair.person

@@ -5,7 +5,8 @@ from datetime import date, timedelta
 import pytest
 
 from app.kernel.core.todo import tasks
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, item_id
@@ -33,7 +34,7 @@ def fill_agenda(db_session, director, meeting):
             clauses=[f"punkt {n}" for n in range(7)],
         )
         for n in range(4):
-            annexes.add_annex(
+            annex_files.add_annex(
                 db_session,
                 actor=director,
                 meeting=meeting,

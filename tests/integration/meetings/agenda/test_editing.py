@@ -6,9 +6,9 @@ from app.funding.applications.domain import ApplicationState
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.headings import read_agenda
-from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import agenda, headings, kinds
+from app.meetings.agenda.domain.items.headings import read_agenda
+from app.meetings.agenda.queries.items.agenda import list_item_entities
+from app.meetings.agenda.services.items import agenda, headings, item_kinds
 from tests.factories import board
 
 
@@ -30,15 +30,15 @@ def test_a_pasted_line_gives_a_fixed_item_its_longer_heading_and_its_text_once(d
 def test_an_agenda_has_one_close_and_it_has_no_proposal(db_session, meeting, about):
     proposal = agenda.add_item(db_session, heading="Hyran", clauses=["säga upp avtalet"], **about)
     with pytest.raises(DomainError, match=r"agenda\.cannot_close"):
-        kinds.make_close(db_session, item_id=proposal.id, **about)
+        item_kinds.make_close(db_session, item_id=proposal.id, **about)
 
     close = agenda.add_item(db_session, heading="Mötet avslutas", **about)
     with pytest.raises(DomainError, match=r"agenda\.has_close"):
-        kinds.make_close(db_session, item_id=proposal.id, **about)
+        item_kinds.make_close(db_session, item_id=proposal.id, **about)
     with pytest.raises(DomainError, match=r"agenda\.heading_closes"):
-        kinds.change_kind(db_session, item_id=close.id, kind=ItemKind.DECISION, **about)
+        item_kinds.change_kind(db_session, item_id=close.id, kind=ItemKind.DECISION, **about)
 
-    kinds.make_close(db_session, item_id=close.id, **about)
+    item_kinds.make_close(db_session, item_id=close.id, **about)
     assert (list_item_entities(db_session, meeting.id)[-1], close.standing) == (close, StandingPart.CLOSING)
 
 

@@ -7,9 +7,10 @@ import pytest
 from app.association.organisation.domain import BodyKind
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services import planning, summoning
-from app.meetings.agenda.services.agenda import add_item, edit_item
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.services.items.agenda import add_item, edit_item
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries as minutes
 from tests.factories import cycle
 from tests.factories import meetings as make
@@ -55,7 +56,7 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(db_s
     assert "från den 25 augusti 2017" in get_previous_minutes_clause(db_session, autumn)
 
     for day in (AUGUST, date(2017, 6, 9)):
-        summoning.cancel_meeting(
+        send_summons.cancel_meeting(
             db_session, actor=director, meeting=queries.get_meeting_on(db_session, day), reason="Inga ärenden"
         )
     assert "från den 24 februari 2017" in get_previous_minutes_clause(db_session, autumn)
@@ -84,7 +85,7 @@ def test_manually_edited_clause_is_not_updated(db_session, world, director, autu
 def test_a_summons_that_is_sent_already_asks_for_a_revised_one(office, db_session, world, director, meeting):
     january = make.create_meeting(db_session, world, held_on=date(2017, 2, 17))
     make.send_summons(db_session, world, meeting)
-    summoning.cancel_meeting(db_session, actor=director, meeting=january, reason="Sjukdom")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=january, reason="Sjukdom")
 
     assert "Skicka en reviderad kallelse" in office.get(DAY).words
 
@@ -99,7 +100,7 @@ def test_draft_minutes_also_name_the_new_previous_meeting(db_session, world):
         return paragraph.clauses[0].text
 
     assert get_decision_text() == "lägga protokollet från den 7 oktober 2016 till handlingarna"
-    summoning.cancel_meeting(db_session, actor=None, meeting=previous_meeting, reason="Hölls aldrig")
+    send_summons.cancel_meeting(db_session, actor=None, meeting=previous_meeting, reason="Hölls aldrig")
     assert "7 oktober" not in get_decision_text()
 
 

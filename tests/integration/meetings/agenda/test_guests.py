@@ -4,11 +4,13 @@ from datetime import timedelta
 
 import pytest
 
-from app.association.organisation.domain.leaving import Outcome
-from app.association.organisation.services import leaving
+from app.association.organisation.domain.departures import Outcome
+from app.association.organisation.services import departures
 from app.meetings.agenda.domain import InviteePart
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.services import agenda, planning, summoning
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 from tests.factories.leaving import record_leaving
 from tests.factories.people import create_person
@@ -23,7 +25,7 @@ def guest(db_session):
 @pytest.fixture
 def invite(db_session, director, seed):
     """Return a function that sets the guests invited besides the original invitees."""
-    before = [(row.person_id, row.part) for row in sending.list_invitees(db_session, seed)]
+    before = [(row.person_id, row.part) for row in deliveries.list_invitees(db_session, seed)]
 
     def set_guests(*people):
         invited = [*before, *((person.id, InviteePart.OTHER) for person in people)]
@@ -44,7 +46,7 @@ def test_the_next_meeting_starts_with_the_recipients_for_information(
     planning.set_invitees(db_session, actor=director, meeting=seed, invited=[(guest.id, part)])
     make.send_summons(db_session, world, seed)
 
-    invited = sending.list_invitees(db_session, planned or plan_next())
+    invited = deliveries.list_invitees(db_session, planned or plan_next())
 
     expected = [part] if part is InviteePart.FOR_INFORMATION else []
     assert [row.part for row in invited if row.person_id == guest.id] == expected
@@ -62,7 +64,7 @@ def test_the_list_of_recipients_leads_back_to_the_review_that_opened_it(office, 
 def test_only_the_added_guest_is_emailed(office, db_session, world, seed, invite, guest, outbox):
     first = make.send_summons(db_session, world, seed)
     reader = world.board_users[2].person_id
-    summoning.record_opening(db_session, summons_id=first.id, person_id=reader)
+    send_summons.record_opening(db_session, summons_id=first.id, person_id=reader)
     before = len(outbox())
     invite(guest)
     page = office.get(f"{DAY}/kallelse")
@@ -72,9 +74,9 @@ def test_only_the_added_guest_is_emailed(office, db_session, world, seed, invite
 
     (email,) = outbox()[before:]
     assert email.recipient == "siv@revision.example"
-    newest = sending.find_last_summons(db_session, seed.id)
+    newest = deliveries.find_last_summons(db_session, seed.id)
     assert len(newest.recipients) == 13, "all of them have the summons"
-    assert sending.find_opened_at(db_session, summons_id=newest.id, person_id=reader)
+    assert deliveries.find_opened_at(db_session, summons_id=newest.id, person_id=reader)
 
 
 def test_guest_removed_from_a_moved_meeting_is_notified_of_the_move(db_session, world, seed, invite, guest, outbox):
@@ -114,7 +116,7 @@ def test_guest_removed_without_a_new_summons_is_notified_of_cancellation(
     invite()
     before = len(outbox())
 
-    summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
     recipients = [email.recipient for email in outbox()[before:]]
     assert len(recipients) == 13
@@ -157,10 +159,10 @@ def test_guest_added_later_is_flagged_and_gets_a_first_summons(
 def test_an_undone_departure_leaves_an_invitation_that_was_made_since(db_session, director, seed, guest, invite):
     invite(guest)
     departure = record_leaving(db_session, director, guest.id, guest=Outcome.DROP)
-    assert guest.id not in {row.person_id for row in sending.list_invitee_entities(db_session, seed.id)}
+    assert guest.id not in {row.person_id for row in deliveries.list_invitee_entities(db_session, seed.id)}
     planning.set_invitees(db_session, actor=director, meeting=seed, invited=[(guest.id, InviteePart.FOR_INFORMATION)])
 
-    leaving.take_back_departure(db_session, actor=director, person_id=guest.id, departure_id=departure.id)
+    departures.take_back_departure(db_session, actor=director, person_id=guest.id, departure_id=departure.id)
 
-    invited = [(row.person_id, row.part) for row in sending.list_invitees(db_session, seed)]
+    invited = [(row.person_id, row.part) for row in deliveries.list_invitees(db_session, seed)]
     assert invited == [(guest.id, InviteePart.FOR_INFORMATION)]

@@ -4,7 +4,8 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings.agenda.services import planning, summoning
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
@@ -61,7 +62,7 @@ def test_new_date_is_not_revealed_to_unauthorized_users(as_user, world, moved):
 
 
 def test_a_cancellation_names_the_day_that_people_were_called_to(db_session, director, moved, outbox):
-    summoning.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=moved, reason="Snöstorm")
 
     email = outbox()[-1]
     assert email.heading == "Inställt: Styrelsens sammanträde fredag den 24 februari 2017"

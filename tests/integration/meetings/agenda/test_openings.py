@@ -13,10 +13,11 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.jobs import worker
 from app.meetings.agenda.domain import MeetingState, ReplyAnswer
 from app.meetings.agenda.models import SummonsOpening
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import agenda, replying, summoning
-from app.meetings.agenda.services.reminders import REMINDER_SUBJECT_TYPE, set_reminder
+from app.meetings.agenda.queries.items.agenda import list_item_entities
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import replies, send_summons
+from app.meetings.agenda.services.summons.reminders import REMINDER_SUBJECT_TYPE, set_reminder
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 from tests.support.paper import list_notes
@@ -29,7 +30,7 @@ def member(as_user, world):
 
 
 def get_delivery(db_session, summons, user):
-    rows = sending.list_deliveries(db_session, summons.id)
+    rows = deliveries.list_deliveries(db_session, summons.id)
     return next(row for row in rows if row.person_id == user.person_id)
 
 
@@ -57,10 +58,10 @@ class TestOpening:
         person_id = world.board_users[4].person_id
         first = clock.move(hours=1)
         for _ in range(2):
-            summoning.record_opening(db_session, summons_id=summons.id, person_id=person_id)
+            send_summons.record_opening(db_session, summons_id=summons.id, person_id=person_id)
             clock.move(hours=1)
 
-        opened_at = sending.find_opened_at(db_session, summons_id=summons.id, person_id=person_id)
+        opened_at = deliveries.find_opened_at(db_session, summons_id=summons.id, person_id=person_id)
         assert opened_at == first
 
     def test_a_busy_database_keeps_nobody_from_reading(self, member, db_session, world, seed, monkeypatch):
@@ -188,10 +189,10 @@ class TestReminder:
         summons = make.send_summons(db_session, world, seed)
         set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         member.get(f"{DAY}/kallelse")
-        informed = {p.email for p in sending.load_convened(db_session, seed).for_information}
+        informed = {p.email for p in deliveries.load_convened(db_session, seed).for_information}
         waiting = {
             row.email
-            for row in sending.list_deliveries(db_session, summons.id)
+            for row in deliveries.list_deliveries(db_session, summons.id)
             if row.email and row.opened_at is None and row.email not in informed
         }
 
@@ -219,7 +220,7 @@ class TestReminder:
         assert "/sammantraden/2017-02-24/las-handlingar/kallelse\n" in first.body
         sentences = db_session.scalars(select(AuditEntry.sentence).where(AuditEntry.action == "reminder.sent")).all()
         (sentence,) = sentences
-        named = {row.email for row in sending.list_deliveries(db_session, summons.id) if row.name in sentence}
+        named = {row.email for row in deliveries.list_deliveries(db_session, summons.id) if row.name in sentence}
         assert named == waiting
 
     @pytest.mark.parametrize("case", ["off", "cancelled", "over", "not sent", "no document"])
@@ -230,7 +231,7 @@ class TestReminder:
             make.send_summons(db_session, world, seed)
         set_reminder(db_session, actor=director, meeting=seed, enabled=case != "off")
         if case == "cancelled":
-            summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+            send_summons.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
         before = len(outbox())
 
         clock.stop("2017-02-24T08:00" if case == "over" else "2017-02-23T08:00")
@@ -244,7 +245,7 @@ class TestReminder:
         summons = make.send_summons(db_session, world, seed)
         set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         last = world.board_users[4].person_id
-        for row in sending.list_deliveries(db_session, summons.id):
+        for row in deliveries.list_deliveries(db_session, summons.id):
             if row.person_id != last:
                 db_session.add(
                     SummonsOpening(summons_id=summons.id, person_id=row.person_id, first_at=clock.move(minutes=1))
@@ -296,7 +297,7 @@ class TestReminderFollowsChanges:
     @pytest.mark.parametrize("answer", [ReplyAnswer.ABSENT, ReplyAnswer.ATTENDS])
     def test_somebody_who_has_answered_is_not_reminded(self, db_session, world, seed, summons, remind_on, answer):
         answered, silent = (user.person for user in world.board_users[3:5])
-        replying.give_answer(db_session, actor=None, meeting=seed, person_id=answered.id, answer=answer)
+        replies.give_answer(db_session, actor=None, meeting=seed, person_id=answered.id, answer=answer)
 
         reminded = {message.recipient for message in remind_on("2017-02-21")}
 

@@ -5,10 +5,10 @@ from datetime import date, timedelta
 from sqlalchemy import update
 
 from app.association.organisation.models import Setting
-from app.meetings.agenda.queries.agenda import load_agenda
-from app.meetings.agenda.services import annexes
+from app.meetings.agenda.queries.items.agenda import load_agenda
+from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.minutes.models import Minutes
-from app.meetings.minutes.services import writing
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.support.paper import list_notes
@@ -75,7 +75,7 @@ def test_three_ordinary_meetings_are_asked_each_question_once(office, db_session
         for item in load_agenda(db_session, meeting.id):
             for number in range(annex_counts.get(item.heading.split()[0], 0)):
                 name = f"{item.heading} {number}"
-                annexes.add_annex(
+                annex_files.add_annex(
                     db_session,
                     actor=director,
                     meeting=meeting,
@@ -92,7 +92,7 @@ def test_three_ordinary_meetings_are_asked_each_question_once(office, db_session
         for paragraph in cycle.load_minutes_facts(db_session, meeting).paragraphs:
             if clause := decisions.get(paragraph.heading.split()[0]):
                 texts = {"heading": paragraph.heading, "background": paragraph.background, "clauses": [clause]}
-                writing.save_paragraph(
+                paragraph_edits.save_paragraph(
                     db_session,
                     actor=director,
                     meeting=meeting,

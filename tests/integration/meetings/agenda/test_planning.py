@@ -10,8 +10,9 @@ from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database.audit_log import StateChange
 from app.meetings.agenda import services
 from app.meetings.agenda.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, StandingPart
-from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.services import planning
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.meeting import planning
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 
@@ -49,7 +50,7 @@ def test_next_meeting_proposes_to_file_the_previous_minutes(db_session, world, m
 
 
 def test_the_director_is_called_and_the_administrator_informed(db_session, meeting):
-    convened = sending.load_convened(db_session, meeting)
+    convened = deliveries.load_convened(db_session, meeting)
 
     assert [p.text for p in convened.others] == ["Maj Lindell, förbundschef"]
     assert [p.text for p in convened.for_information] == ["Inga Stolt, administratör"]
@@ -69,7 +70,7 @@ def test_an_office_person_with_two_seats_is_called_once(db_session, world):
     create_seat(db_session, world.director.person, Role.ADMINISTRATOR)
     meeting = make.create_meeting(db_session, world)
 
-    called = [p.name for p in sending.load_convened(db_session, meeting).everybody]
+    called = [p.name for p in deliveries.load_convened(db_session, meeting).everybody]
 
     assert called.count("Maj Lindell") == 1
 
@@ -78,7 +79,7 @@ def test_somebody_seated_and_invited_is_called_once(db_session, world, director,
     chair = world.chair.person_id
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=[(chair, InviteePart.OTHER)])
 
-    assert [p.person_id for p in sending.load_convened(db_session, meeting).everybody].count(chair) == 1
+    assert [p.person_id for p in deliveries.load_convened(db_session, meeting).everybody].count(chair) == 1
 
 
 @pytest.mark.parametrize(
@@ -106,17 +107,17 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
         **get_meeting_fields(meeting, place="Norsjö", starts_at=time(10), details="Lunch kl. 12"),
     )
 
-    event = sending.load_history(db_session, meeting)[0]
+    event = deliveries.load_history(db_session, meeting)[0]
     assert event.sentence == "ändrade starttiden, platsen och upplysningarna"
     assert (meeting.place, meeting.starts_at) == ("Norsjö", time(10))
 
 
 def test_saving_without_a_change_writes_nothing(db_session, director, meeting):
-    before = sending.load_history(db_session, meeting)
+    before = deliveries.load_history(db_session, meeting)
 
     planning.edit_meeting(db_session, actor=director, meeting=meeting, version=0, **get_meeting_fields(meeting))
 
-    assert sending.load_history(db_session, meeting) == before
+    assert deliveries.load_history(db_session, meeting) == before
 
 
 def test_changing_only_the_convener_is_logged(db_session, director, meeting):
@@ -128,7 +129,7 @@ def test_changing_only_the_convener_is_logged(db_session, director, meeting):
         **get_meeting_fields(meeting, convener_id=director.person_id),
     )
 
-    assert sending.load_history(db_session, meeting)[0].sentence == "ändrade sammankallande"
+    assert deliveries.load_history(db_session, meeting)[0].sentence == "ändrade sammankallande"
 
 
 def test_concurrent_change_of_place_raises_a_conflict(db_session, director, meeting):
@@ -214,19 +215,19 @@ def test_invitees_are_exactly_those_that_were_chosen(db_session, world, director
 
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
 
-    convened = sending.load_convened(db_session, meeting)
+    convened = deliveries.load_convened(db_session, meeting)
     assert [p.text for p in convened.others] == ["Gun Gäst, revisor"]
     assert [p.name for p in convened.for_information] == ["Maj Lindell"]
 
-    events = len(sending.load_history(db_session, meeting))
+    events = len(deliveries.load_history(db_session, meeting))
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
-    assert len(sending.load_history(db_session, meeting)) == events
+    assert len(deliveries.load_history(db_session, meeting)) == events
 
 
 def test_opening_changes_the_meeting_state_and_is_logged(db_session, world, meeting):
     open_meeting(db_session, world, meeting)
 
-    history = sending.load_history(db_session, meeting)
+    history = deliveries.load_history(db_session, meeting)
     assert meeting.state is MeetingState.IN_SESSION
     assert history[0].sentence == "öppnade"
     assert (

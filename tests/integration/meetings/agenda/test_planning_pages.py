@@ -6,7 +6,7 @@ import pytest
 
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.queries import sending
+from app.meetings.agenda.queries.summons import deliveries
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, NEW
 
@@ -123,5 +123,5 @@ class TestPlanning:
         office.post(f"{DAY}/kallade", data=form | {f"person-{auditor}": "for_information"})
         office.post(f"{DAY}/kallade", data=form)  # an older page undoes nothing
 
-        convened = sending.load_convened(db_session, meeting)
+        convened = deliveries.load_convened(db_session, meeting)
         assert "Rolf Revelj" in [p.name for p in convened.for_information]

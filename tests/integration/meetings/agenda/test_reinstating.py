@@ -1,4 +1,4 @@
-"""A meeting cancelled by mistake is held after all (fault W7)."""
+"""A meeting cancelled by mistake is held after all."""
 
 from datetime import date
 
@@ -7,16 +7,18 @@ import pytest
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemKind, MeetingState, ReplyAnswer, WaitingReason
-from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.queries.replies import list_reply_entities
-from app.meetings.agenda.services import planning, summoning, waiting
-from app.meetings.agenda.services.replying import give_answer
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.queries.summons.replies import list_reply_entities
+from app.meetings.agenda.services.items import waiting_matters
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
+from app.meetings.agenda.services.summons.replies import give_answer
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
 
 def cancel(session, director, meeting):
-    summoning.cancel_meeting(session, actor=director, meeting=meeting, reason="Fel dag")
+    send_summons.cancel_meeting(session, actor=director, meeting=meeting, reason="Fel dag")
 
 
 def reinstate(session, director, meeting):
@@ -63,7 +65,7 @@ def matter(db_session, world, director, meeting):
         kind=ItemKind.DECISION,
         heading="Budget",
     )
-    waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=waiting_matter.id)
+    waiting_matters.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=waiting_matter.id)
     return waiting_matter
 
 
@@ -83,7 +85,7 @@ def test_requeued_matter_returns_to_the_agenda(db_session, world, director, meet
 def test_matter_taken_up_by_another_meeting_stays_there(db_session, world, director, meeting, matter):
     cancel(db_session, director, meeting)
     other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
-    waiting.take_up_matter(db_session, actor=director, meeting=other, waiting_id=matter.id)
+    waiting_matters.take_up_matter(db_session, actor=director, meeting=other, waiting_id=matter.id)
 
     assert reinstate(db_session, director, meeting) == ["Budget"]
 

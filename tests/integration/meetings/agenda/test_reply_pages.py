@@ -12,8 +12,9 @@ from app.kernel.core.todo import tasks
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
 from app.meetings.agenda.models import Reply
-from app.meetings.agenda.queries.replies import list_upcoming_replies
-from app.meetings.agenda.services import agenda, replying, summoning
+from app.meetings.agenda.queries.summons.replies import list_upcoming_replies
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import replies, send_summons
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
@@ -30,7 +31,7 @@ def link(db_session, summoned):
     """Return a function that gives the reply URL in a user's e-mail."""
 
     def build_reply_url(user):
-        token = replying.build_reply_key(summoned.id, user.person_id, summoned.held_on)
+        token = replies.build_reply_key(summoned.id, user.person_id, summoned.held_on)
         return f"/sammantraden/svar/{token}"
 
     return build_reply_url
@@ -111,7 +112,7 @@ class TestByLink:
     ):
         browser, address = new_client(), link(world.chair)
         browser.post(address, data={"answer": "attends"})
-        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        send_summons.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
 
         page = browser.get(address)
         assert "Sammanträdet är inställt" in page.words
@@ -136,7 +137,7 @@ class TestByLink:
         assert "Kallad till fredag 24 februari 2017" in page.words
         assert "3 mars" not in page.words
 
-        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        send_summons.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
         page = new_client().get(address)
         assert "Sammanträdet är inställt" in page.words
         assert "Kallad till fredag 24 februari 2017" in page.words
@@ -233,7 +234,7 @@ class TestOffice:
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
 
     def test_a_cancelled_meeting_says_so_and_takes_no_answers(self, office, db_session, world, director, summoned):
-        summoning.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
+        send_summons.cancel_meeting(db_session, actor=director, meeting=summoned, reason="Sjukdom")
 
         assert "Sammanträdet är inställt" in office.get(f"{DAY}/svar").words
         assert office.get(f"{DAY}/svar/{world.chair.person_id}").status_code == 404
@@ -262,7 +263,7 @@ class TestTasks:
         texts = [task.text for task in self.list_tasks(app, db_session, member)]
         assert "Svara på kallelsen till sammanträdet 24 februari 2017" in texts
 
-        replying.give_answer(
+        replies.give_answer(
             db_session, actor=member, meeting=summoned, person_id=member.person_id, answer=ReplyAnswer.ABSENT
         )
         assert not [t for t in self.list_tasks(app, db_session, member) if "Svara" in t.text]

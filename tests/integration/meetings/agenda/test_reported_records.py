@@ -11,27 +11,21 @@ from app.association.register.domain import Confidentiality, RecordDirection, Re
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
-from app.association.register.services.moving import move_record
+from app.association.register.services.record_moves import move_record
 from app.decisions.matters.services.invariants import list_violations
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.queries import agenda as items
-from app.meetings.agenda.services import (
-    agenda,
-    annexes,
-    planning,
-    reporting,
-    restoring,
-    summoning,
-    waiting,
-    withdrawing,
-)
-from app.meetings.agenda.services.marks import choose_mark_of_copy
+from app.meetings.agenda.queries.items import agenda as items
+from app.meetings.agenda.services.annexes import annex_files, annex_withdrawal
+from app.meetings.agenda.services.items import agenda, reported_records, restore_item, waiting_matters
+from app.meetings.agenda.services.items.secrecy_marks import choose_mark_of_copy
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services.outcomes import set_outcome
-from app.meetings.packets.services import making
+from app.meetings.minutes.services.decision.outcomes import set_outcome
+from app.meetings.packets.services import build_job
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
@@ -67,7 +61,7 @@ class Desk:
         return self.run(register_records.register_record, case_id=self.case.id, content=content)
 
     def report(self, record):
-        self.run(reporting.report_record, record=record, meeting_id=self.meeting.id, approves_title=True)
+        self.run(reported_records.report_record, record=record, meeting_id=self.meeting.id, approves_title=True)
         return record
 
     def mark(self, record):
@@ -138,7 +132,7 @@ def test_the_offices_own_item_is_used_if_it_is_empty_and_is_never_removed(desk, 
     letter = desk.report(desk.receive("Yttrande"))
 
     assert [item.heading for item in desk.list_items()] == ["Meddelanden", *more]
-    desk.run(reporting.take_back_report, record=letter)
+    desk.run(reported_records.take_back_report, record=letter)
     assert desk.list_items() == [own]
 
 
@@ -149,7 +143,7 @@ def test_a_member_reads_an_email_as_text_until_it_is_taken_back(desk, office, wo
     original = letter.files[0].file_version
     paper = SimpleNamespace(name="Bilaga 1", sha256=original.sha256, media_type=original.media_type)
 
-    assert "Text om Årsmötet." in PdfReader(BytesIO(making._convert_to_pdf(paper))).pages[0].extract_text()
+    assert "Text om Årsmötet." in PdfReader(BytesIO(build_job._convert_to_pdf(paper))).pages[0].extract_text()
     assert "Text om Årsmötet." in member.get(f"{MEETING}/las-handlingar").words
     assert "Text om Årsmötet." in member.get(f"{MEETING}/bilaga/1/las").words
     assert as_annex(letter)[0] in office.get(f"{MEETING}/kallelse/1").words
@@ -204,7 +198,7 @@ def test_rule_o3_a_quoted_record_makes_the_item_secret_until_it_is_reported_by_n
     (item,) = desk.list_items()
     assert secrecy.find_provision(desk.session, item) == MARK.provision
 
-    desk.run(reporting.take_back_report, record=note)
+    desk.run(reported_records.take_back_report, record=note)
     desk.report(note)
 
     assert (secrecy.find_provision(desk.session, item), "Klagomål" in item.background) == ("", False)
@@ -226,7 +220,8 @@ def test_the_item_follows_a_move_and_a_correction(desk):
     assert list(desk.list_items()[0].background.blocks) == [{"punkt": f"Handling {note.number}: Årsbok"}]
     desk.summon()
     desk.run(
-        reporting.take_back_report, record=desk.run(move_record, case_id=case.id, serial=2, to_case_id=desk.case.id)
+        reported_records.take_back_report,
+        record=desk.run(move_record, case_id=case.id, serial=2, to_case_id=desk.case.id),
     )
     assert desk.list_items()[0].background == ""
 
@@ -247,30 +242,32 @@ def test_an_erased_or_voided_record_leaves_the_agenda(desk):
 def test_an_item_that_comes_back_lacks_what_was_taken_back_meanwhile(desk, is_cancelled):
     first, second = (desk.report(desk.receive(subject)) for subject in ("Yttrande", "Inbjudan"))
     if is_cancelled:
-        desk.run(summoning.cancel_meeting, meeting=desk.meeting, reason="Snö")
+        desk.run(send_summons.cancel_meeting, meeting=desk.meeting, reason="Snö")
     else:
         desk.run(agenda.remove_item, meeting=desk.meeting, item_id=desk.list_items()[0].id)
     assert desk.list_waiting() == [first, second]
-    desk.run(reporting.take_back_report, record=first)
+    desk.run(reported_records.take_back_report, record=first)
 
     if is_cancelled:
         desk.run(planning.reinstate_meeting, meeting=desk.meeting)
     else:
         (entry,) = items.list_removal_entries(desk.session, desk.meeting.id)
-        desk.run(restoring.restore_removed, meeting=desk.meeting, entry_id=entry.id)
+        desk.run(restore_item.restore_removed, meeting=desk.meeting, entry_id=entry.id)
 
     assert (desk.list_annexes(), desk.list_waiting()) == ([as_annex(second)], [])
 
 
 def test_a_marked_and_a_withdrawn_annex_stay_so_after_a_cancellation(desk):
     letter = desk.report(desk.receive("Yttrande", {"Tabell.txt": b"Siffror"}))
-    desk.run(annexes.edit_annex, meeting=desk.meeting, number=1, title="", secrecy=MARK.provision)
+    desk.run(annex_files.edit_annex, meeting=desk.meeting, number=1, title="", secrecy=MARK.provision)
     desk.summon()
-    desk.run(withdrawing.set_withdrawn, meeting=desk.meeting, file_id=letter.files[1].file_version_id, withdrawn=True)
-    desk.run(summoning.cancel_meeting, meeting=desk.meeting, reason="Snö")
+    desk.run(
+        annex_withdrawal.set_withdrawn, meeting=desk.meeting, file_id=letter.files[1].file_version_id, withdrawn=True
+    )
+    desk.run(send_summons.cancel_meeting, meeting=desk.meeting, reason="Snö")
     later = desk.plan_later()
 
-    desk.run(reporting.take_up_records, meeting=later)
+    desk.run(reported_records.take_up_records, meeting=later)
 
     assert desk.list_annexes(later) == [as_annex(letter, MARK.provision)]
 
@@ -282,7 +279,7 @@ def test_after_the_meeting_only_what_was_not_dealt_with_waits(desk, world, clock
     clock.stop("2017-02-24T15:00")
     cycle.hold(desk.session, world, desk.meeting)
     with pytest.raises(DomainError, match="meeting_opened"):
-        desk.run(reporting.take_back_report, record=records[0])
+        desk.run(reported_records.take_back_report, record=records[0])
     if outcome:
         paragraphs = cycle.load_minutes_facts(desk.session, desk.meeting).paragraphs
         (paragraph,) = (row for row in paragraphs if row.heading == "Meddelanden")
@@ -296,11 +293,13 @@ def test_after_the_meeting_only_what_was_not_dealt_with_waits(desk, world, clock
 
 def test_records_are_taken_up_apart_from_other_matters(desk):
     values = {"body_id": desk.meeting.body_id, "reason": WaitingReason.WISHED, "kind": ItemKind.DECISION}
-    taken, left = (desk.run(waiting.enqueue_matter, heading=heading, **values) for heading in ("Hyran", "Resan"))
-    other_item = desk.run(waiting.take_up_matter, meeting=desk.meeting, waiting_id=taken.id)
-    desk.run(reporting.report_record, record=desk.note("Årsbok"), meeting_id=None)
+    taken, left = (
+        desk.run(waiting_matters.enqueue_matter, heading=heading, **values) for heading in ("Hyran", "Resan")
+    )
+    other_item = desk.run(waiting_matters.take_up_matter, meeting=desk.meeting, waiting_id=taken.id)
+    desk.run(reported_records.report_record, record=desk.note("Årsbok"), meeting_id=None)
 
-    desk.run(reporting.take_up_records, meeting=desk.meeting)
+    desk.run(reported_records.take_up_records, meeting=desk.meeting)
 
     assert [item.heading for item in desk.list_items()] == ["Meddelanden"]
     assert (other_item.background, left.waits) == ("", True)
@@ -322,11 +321,11 @@ def test_a_file_that_another_item_also_has_stays_readable_when_its_record_is_tak
     letter = desk.report(desk.receive("Årsmötet"))
     other = desk.run(agenda.add_item, meeting=desk.meeting, heading="Ombud till årsmötet")
     papers = [("Inbjudan", letter.files[0].file_version.id, "")]
-    desk.run(annexes.attach_stored_files, meeting=desk.meeting, item_id=other.id, papers=papers)
+    desk.run(annex_files.attach_stored_files, meeting=desk.meeting, item_id=other.id, papers=papers)
     desk.summon()
     (number,) = (row.number for row in items.list_annexes(desk.session, desk.meeting.id) if row.item_id == other.id)
 
-    desk.run(reporting.take_back_report, record=letter)
+    desk.run(reported_records.take_back_report, record=letter)
 
     assert desk.list_annexes() == [("Inbjudan", "")]
     assert as_user(world.chair).get(f"{MEETING}/las-handlingar/bilaga/{number}").status_code == 200

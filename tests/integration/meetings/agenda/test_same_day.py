@@ -1,4 +1,4 @@
-"""Two meetings on one day are kept apart, and e-mailed links stay valid (fault W7)."""
+"""Two meetings on one day are kept apart, and e-mailed links stay valid."""
 
 from datetime import date, time
 
@@ -8,9 +8,10 @@ from app.association.register import queries as register_queries
 from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
-from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import list_meetings_ahead
-from app.meetings.agenda.services import agenda, planning
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.meeting import planning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, NEW
 

@@ -8,7 +8,7 @@ from app.association.register.domain import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.screening.models import FileScan
 from app.kernel.core import clock
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY, item_form

@@ -5,8 +5,10 @@ from datetime import date, timedelta
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, carrying, planning, restoring, summoning, waiting
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.items import agenda, requeue, restore_item, waiting_matters
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-02-24/dagordning"
@@ -61,7 +63,9 @@ def test_dragging_moves_whole_items(db_session, office, meeting, ids, heading, b
 def test_sub_items_and_co_authors_follow_to_another_meeting(db_session, world, director, office, meeting, ids):
     target, authors = make.create_meeting(db_session, world, held_on=date(2017, 4, 21)), [world.chair.person_id]
     for heading in ("Rapporter", "Syd"):
-        waiting.set_authors(db_session, actor=director, meeting=meeting, item_id=ids[heading], person_ids=authors)
+        waiting_matters.set_authors(
+            db_session, actor=director, meeting=meeting, item_id=ids[heading], person_ids=authors
+        )
     db_session.commit()
 
     office.post(f"{PAGE}/{ids['Rapporter']}/flytta", data={"target_id": target.id})
@@ -107,12 +111,12 @@ def later(db_session, world):
 def test_sub_items_return_from_a_cancelled_meeting_under_their_own_item(
     db_session, director, meeting, ids, later, taken, expected
 ):
-    summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Storm.")
-    carrying.carry_over(db_session, actor=director, meeting=meeting, item_ids=ids.values())
+    send_summons.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Storm.")
+    requeue.carry_over(db_session, actor=director, meeting=meeting, item_ids=ids.values())
 
     for matter in item_queries.list_waiting_matters(db_session, body_id=later.body_id, day=later.held_on):
         if matter.heading in taken:
-            waiting.take_up_matter(db_session, actor=director, meeting=later, waiting_id=matter.id)
+            waiting_matters.take_up_matter(db_session, actor=director, meeting=later, waiting_id=matter.id)
     db_session.flush()
 
     assert outline(db_session, later) == expected
@@ -120,7 +124,9 @@ def test_sub_items_return_from_a_cancelled_meeting_under_their_own_item(
 
 def test_a_sub_item_that_is_copied_without_its_item_stands_by_itself(db_session, director, meeting, ids, later):
     chosen = [ids["Budget"], ids["Syd"]]
-    waiting.copy_agenda(db_session, actor=director, meeting=later, source=meeting, items=chosen, with_texts=False)
+    waiting_matters.copy_agenda(
+        db_session, actor=director, meeting=later, source=meeting, items=chosen, with_texts=False
+    )
     db_session.flush()
 
     assert outline(db_session, later) == "Budget Syd"
@@ -138,7 +144,7 @@ def test_a_restored_sub_item_stands_under_no_other_heading(db_session, director,
     }
 
     for heading in restored:
-        restoring.restore_removed(db_session, actor=director, meeting=meeting, entry_id=entries[ids[heading]])
+        restore_item.restore_removed(db_session, actor=director, meeting=meeting, entry_id=entries[ids[heading]])
     db_session.flush()
 
     assert outline(db_session, meeting) == expected

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from app.kernel.text.notes import format_unanswered
+from app.kernel.text.margin_notes import format_unanswered
 from app.meetings.agenda.models import AgendaItem
-from app.meetings.agenda.queries.agenda import list_item_annexes, list_item_entities
+from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_item_entities
 from tests.factories import meetings as make
 from tests.support.paper import map_answered, map_notes
 

@@ -6,9 +6,10 @@ import pytest
 
 from app.kernel.core.actor import Role
 from app.kernel.mail.statuses import DISMISSED_PREFIX
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.agenda import list_item_entities
-from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.queries.items.agenda import list_item_entities
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
 
@@ -50,7 +51,7 @@ class TestSummons:
         response = office.get(f"{DAY}/kallelse/utkast.docx")
 
         assert response.data.startswith(b"PK")
-        assert sending.find_last_summons(db_session, seed.id) is None
+        assert deliveries.find_last_summons(db_session, seed.id) is None
 
     def test_a_change_after_the_sending_asks_for_a_revised_one(self, office, db_session, world, seed, clock):
         make.send_summons(db_session, world, seed)
@@ -82,7 +83,7 @@ class TestSummons:
 
     def test_a_cancellation_has_no_document(self, office, db_session, world, director, seed):
         make.send_summons(db_session, world, seed)
-        summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
+        send_summons.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
 
         assert office.get(f"{DAY}/kallelse/2").status_code == 404
         assert office.get(f"{DAY}/kallelse/2.docx").status_code == 404
@@ -90,7 +91,7 @@ class TestSummons:
         assert "Besked om inställt sammanträde" in office.get(f"{DAY}/kallelse").words
 
     def test_a_meeting_cancelled_before_any_summons_has_none_to_read(self, office, db_session, director, meeting):
-        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
+        send_summons.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
 
         assert "Ingen kallelse är skickad" in office.get(f"{DAY}/kallelse").words
 

@@ -5,10 +5,11 @@ from datetime import timedelta
 import pytest
 
 from app.meetings.agenda.domain import InviteePart, ReplyAnswer
-from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.replies import get_reply
-from app.meetings.agenda.services import agenda, planning
-from app.meetings.agenda.services.replying import build_reply_url, give_answer
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.queries.summons.replies import get_reply
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons.replies import build_reply_url, give_answer
 from tests.factories import meetings as make
 from tests.factories.people import create_person
 from tests.integration.meetings.agenda.samples import DAY
@@ -30,7 +31,7 @@ def say(db_session, world, meeting):
 
 
 def find_substitute_id(session, meeting, regular_id):
-    rows = sending.load_convened(session, meeting).substitutes
+    rows = deliveries.load_convened(session, meeting).substitutes
     replies = (get_reply(session, meeting_id=meeting.id, person_id=row.person_id) for row in rows)
     return next((reply.person_id for reply in replies if reply.serves_for_id == regular_id), None)
 
@@ -69,14 +70,14 @@ def test_a_revised_summons_tells_a_substitute_that_she_serves(
 
     bodies = send_revised(office, db_session, director, meeting, outbox)
 
-    substitutes = sending.load_convened(db_session, meeting).substitutes
+    substitutes = deliveries.load_convened(db_session, meeting).substitutes
     leads = {row.person_id: bodies[row.email].partition("är ändrad. ")[2].splitlines()[0] for row in substitutes}
     assert leads.pop(substitute_id) == f"{words} för {world.chair.person.name}."
     assert set(leads.values()) == {"Behövs du i en ledamots ställe får du en förfrågan, men du får komma även annars."}
 
 
 def test_a_borrowed_substitute_moves_to_her_own_member_with_one_email(db_session, world, meeting, say, outbox):
-    convened = sending.load_convened(db_session, meeting)
+    convened = deliveries.load_convened(db_session, meeting)
     chair = convened.regulars[0]
     for person in (chair, *convened.substitutes):
         if person.organisation == chair.organisation:
@@ -127,7 +128,7 @@ def test_the_next_summons_offers_the_last_ones_guests_unticked(office, db_sessio
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=invited)
     make.send_summons(db_session, world, meeting)
     following = make.create_meeting(db_session, world, held_on=meeting.held_on + timedelta(days=56))
-    before = {row.person_id: row.part for row in sending.list_invitees(db_session, following)}
+    before = {row.person_id: row.part for row in deliveries.list_invitees(db_session, following)}
     review = f"/sammantraden/{following.day.slug}/kallelse"
     offer = "//form[@aria-label='Gäster i förra kallelsen']"
 
@@ -136,7 +137,7 @@ def test_the_next_summons_offers_the_last_ones_guests_unticked(office, db_sessio
     assert (siv.checked, tor.checked) == (False, False)
     assert office.post(form.action, data=dict(form.form_values()) | {siv.name: siv.get("value")}).location == review
 
-    after = {row.person_id: row.part for row in sending.list_invitees(db_session, following)}
+    after = {row.person_id: row.part for row in deliveries.list_invitees(db_session, following)}
     assert after == before | {guests[0].id: InviteePart.OTHER}
     assert office.get(review).tree.xpath(f"{offer}//input[@type='checkbox']/@name") == [tor.name]
 

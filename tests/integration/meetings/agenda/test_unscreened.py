@@ -10,13 +10,15 @@ from app.documents.files.domain import TXT
 from app.documents.screening import queries as screening
 from app.documents.screening.domain import MAX_BYTES_AT_ONCE, Unscreened
 from app.documents.screening.services import approve_findings, save_scan
-from app.documents.screening.services.scanning import scan_next_file
-from app.meetings.agenda.services import agenda, annexes, by_link
+from app.documents.screening.services.scan_job import scan_next_file
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import personal_links
 from tests.factories import meetings as make
 from tests.factories.office_files import scan
-from tests.integration.meetings.agenda.test_by_link import SUMMONS, get_papers_link, set_papers_by_link
+from tests.integration.meetings.agenda.test_personal_links import SUMMONS, get_papers_link, set_papers_by_link
 from tests.support.letterheads import LOGOTYPE
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 CLEAN, SENSITIVE = "Budget", "Anna 121212-1212"
 WARNING, PENDING = "Att kontrollera i bilagorna", "Bilagor som inte är kontrollerade ännu"
@@ -34,7 +36,7 @@ def add(db_session, director, meeting):
             body, _, trailer = content.rpartition(b"startxref")
             content = body + b"%" + b"x" * MAX_BYTES_AT_ONCE + b"\nstartxref" + trailer
         file = {"filename": "Underlag.pdf", "content": content}
-        return annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, **file)
+        return annex_files.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, **file)
 
     return add_annex
 
@@ -45,7 +47,9 @@ def images(db_session, director, meeting):
     set_papers_by_link(db_session, director, on=True)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ärendet")
     return [
-        annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, filename=name, content=content)
+        annex_files.add_annex(
+            db_session, actor=director, meeting=meeting, item_id=item.id, filename=name, content=content
+        )
         for name, content in (("Foto.png", LOGOTYPE.read_bytes()), ("Intyg.pdf", scan(SENSITIVE)))
     ]
 
@@ -95,7 +99,7 @@ def test_the_review_does_not_wait_for_a_long_word_annex(db_session, director, me
     document.save(file)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ärendet")
     word = {"filename": "Utredning.docx", "content": file.getvalue()}
-    annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, **word)
+    annex_files.add_annex(db_session, actor=director, meeting=meeting, item_id=item.id, **word)
 
     pages = [office.get(url) for url in (SUMMONS, f"{SUMMONS}?vanta=1")]
     assert [bool(page.tree.xpath("//input[@name='after_version']")) for page in pages] == [has_form, True]
@@ -199,7 +203,7 @@ def test_a_packet_is_ordered_at_once_but_attached_only_after_the_scan(
         run_worker(db_session)
     names = {"kind": "handlingspaket", "title": "Paket", "filename": "paket.pdf", "media_type": "application/pdf"}
 
-    by_link.attach(db_session, meeting, files.store(db_session, actor=None, content=b"%PDF", **names))
+    personal_links.attach(db_session, meeting, files.store(db_session, actor=None, content=b"%PDF", **names))
 
     assert {len(email.attachments) for email in outbox()} == {attachment_count}
 

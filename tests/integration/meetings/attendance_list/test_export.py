@@ -7,12 +7,12 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
 from app.meetings.attendance_list.domain import count_minutes, iter_rows
+from app.meetings.minutes.domain.attendance.presence import Change
 from app.meetings.minutes.domain.facts import Break, DayBreak
-from app.meetings.minutes.domain.presence import Change
 from app.meetings.minutes.domain.terms import ChangeKind, Mode
-from app.meetings.minutes.services.not_held import record_not_held
+from app.meetings.minutes.services.lifecycle.not_held import record_not_held
 from tests.factories import cycle
 
 FIRST = cycle.HELD

@@ -5,7 +5,7 @@ from datetime import date
 import vobject
 from sqlalchemy import select
 
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.calendar.models import CalendarFeed
 from tests.factories import meetings as make
 from tests.support.returned_links import quote_in_reply
@@ -52,7 +52,7 @@ def test_ones_own_calendar_has_the_meetings_and_the_offices_has_deadlines(office
 
 def test_a_cancelled_meeting_says_so_in_the_calendar(office, new_client, db_session, world):
     planned = make.create_meeting(db_session, world)
-    summoning.cancel_meeting(db_session, actor=make.director(world), meeting=planned, reason="Förhinder", link="")
+    send_summons.cancel_meeting(db_session, actor=make.director(world), meeting=planned, reason="Förhinder", link="")
     db_session.commit()
 
     events_by_uid = fetch_events(new_client(), create_feed_url(office))

@@ -13,7 +13,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.services import summoning
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.calendar import queries, services
 from app.meetings.calendar.domain import DutyKind, PlanState
 from app.meetings.calendar.models import DutyDone, MeetingPlan, PlannedMeeting
@@ -49,7 +49,7 @@ def test_proposal_skips_past_dates(db_session, director, earlier, board_id, cloc
 
 
 def test_proposal_ignores_last_years_cancelled_meeting(db_session, director, earlier, board_id):
-    summoning.cancel_meeting(db_session, actor=director, meeting=earlier[0], reason="Förhinder", link="")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=earlier[0], reason="Förhinder", link="")
 
     proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
@@ -63,7 +63,7 @@ def test_meetings_that_are_planned_already_are_the_plan(db_session, director, ea
 
 
 def test_proposal_excludes_the_years_cancelled_meeting(db_session, director, earlier, board_id):
-    summoning.cancel_meeting(db_session, actor=director, meeting=earlier[0], reason="Förhinder", link="")
+    send_summons.cancel_meeting(db_session, actor=director, meeting=earlier[0], reason="Förhinder", link="")
 
     proposal = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
 

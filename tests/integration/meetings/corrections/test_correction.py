@@ -19,14 +19,14 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
-from app.meetings.agenda.services.waiting import take_up_matter
+from app.meetings.agenda.services.items.waiting_matters import take_up_matter
 from app.meetings.corrections import queries, services
 from app.meetings.corrections.domain import CorrectionRequest, validate_text_correction
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.corrections.services import signers
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.services import changes
+from app.meetings.minutes.services.attendance import presence_changes
 from tests.factories import cycle, immediately
 from tests.factories.deciding import mark_secret
 from tests.factories.meetings import create_meeting
@@ -158,7 +158,7 @@ def test_rule_k12_recused_chair_cannot_correct_the_paragraph(db_session, world):
         cycle.load_minutes_facts(db_session, meeting),
         immediately.get_case_paragraph(db_session, meeting),
     )
-    changes.recuse(
+    presence_changes.recuse(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,

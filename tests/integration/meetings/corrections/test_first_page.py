@@ -21,7 +21,7 @@ from app.meetings.corrections.domain.first_page import FirstPageChange
 from app.meetings.corrections.services import notes
 from app.meetings.minutes import exchange
 from app.meetings.minutes.queries import load_minutes
-from app.meetings.minutes.queries.writing import list_attendances
+from app.meetings.minutes.queries.draft_rows import list_attendances
 from tests.factories import cycle, immediately
 from tests.factories.deciding import mark_secret
 from tests.factories.people import PASSWORD

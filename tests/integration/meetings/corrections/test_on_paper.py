@@ -17,13 +17,13 @@ from app.documents.signed_papers.domain import Outcome
 from app.documents.signed_papers.models import PaperCheck
 from app.kernel.database import secrecy
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.queries.agenda import list_annexes, load_agenda
-from app.meetings.agenda.services.offers import accept_offer, list_offers
+from app.meetings.agenda.queries.items.agenda import list_annexes, load_agenda
+from app.meetings.agenda.services.annexes.annex_offers import accept_offer, list_offers
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes.queries import find_current_version, load_minutes
-from app.records.record_requests.services.answering import list_files
+from app.records.record_requests.services.answers import list_files
 from app.site.messages.domain import Enclosures
-from app.site.messages.services.enclosing import choose_case_files
+from app.site.messages.services.attachments import choose_case_files
 from tests.factories import cycle, immediately
 from tests.factories.deciding import mark_secret
 from tests.factories.signatures import small_pdf

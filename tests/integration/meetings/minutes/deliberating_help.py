@@ -4,11 +4,11 @@ from typing import Any
 
 from app.association.organisation.domain import Charter
 from app.association.organisation.services import association as association_services
-from app.kernel.database import editing
+from app.kernel.database import edit_conflicts
 from app.meetings.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts, Option
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind, OptionKind
-from app.meetings.minutes.services import deliberating
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
+from app.meetings.minutes.services.voting import deliberation
 from tests.factories.minutes import SeedMeeting
 
 YES, NO, ABSTAINS = Choice
@@ -42,7 +42,7 @@ def save_motion(seed_meeting: SeedMeeting, *movers: str, **values: Any) -> Any:
         tuple(seed_meeting.attendee(key) for key in movers),
         **values,
     )
-    return call_for_paragraph(seed_meeting, deliberating.save_motion, motion=fact, version=version)
+    return call_for_paragraph(seed_meeting, deliberation.save_motion, motion=fact, version=version)
 
 
 def build_option(row: Any) -> Option:
@@ -55,13 +55,13 @@ def save_ballot(seed_meeting: SeedMeeting, choices: dict[str, Choice], **values:
     version = values.pop("version", 0)
     votes = tuple((seed_meeting.attendee(key), choice) for key, choice in choices.items())
     fact = BallotFacts(values.pop("id", 0), votes=votes, **{**SIDES, **values})
-    return call_for_paragraph(seed_meeting, deliberating.save_ballot, ballot=fact, version=version)
+    return call_for_paragraph(seed_meeting, deliberation.save_ballot, ballot=fact, version=version)
 
 
 def save_dissent(seed_meeting: SeedMeeting, key: str, **values: Any) -> Any:
     version = values.pop("version", 0)
     fact = DissentFacts(values.pop("id", 0), seed_meeting.attendee(key), **values)
-    return call_for_paragraph(seed_meeting, deliberating.save_dissent, dissent=fact, version=version)
+    return call_for_paragraph(seed_meeting, deliberation.save_dissent, dissent=fact, version=version)
 
 
 def allow_qualified_majority(seed_meeting: SeedMeeting) -> None:
@@ -72,7 +72,7 @@ def allow_qualified_majority(seed_meeting: SeedMeeting) -> None:
 
 def get_content_version(seed_meeting: SeedMeeting, part: ActKind, index: int = 0) -> int:
     """Return the version of a stored motion, ballot or dissent, as a form would send it."""
-    return editing.content_version(getattr(get_deliberation(seed_meeting), part)[index])
+    return edit_conflicts.content_version(getattr(get_deliberation(seed_meeting), part)[index])
 
 
 def ballot_values(seed_meeting: SeedMeeting, **values: Any) -> dict[str, Any]:

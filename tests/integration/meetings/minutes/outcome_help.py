@@ -3,7 +3,7 @@
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import changes
+from app.meetings.minutes.services.attendance import presence_changes
 from tests.factories import cycle
 
 
@@ -32,7 +32,7 @@ class HeldMeeting:
     def without_quorum(self) -> None:
         for attendee in self.facts.attendees:
             if attendee.seated and not attendee.chairs:
-                changes.add_change(
+                presence_changes.add_change(
                     self.session,
                     actor=self.actor,
                     meeting=self.meeting,

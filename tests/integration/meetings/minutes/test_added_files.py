@@ -14,7 +14,7 @@ from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.minutes.models import MinutesVersion
-from app.meetings.minutes.services import added_files, writing
+from app.meetings.minutes.services.paragraphs import added_files, paragraph_edits
 from tests.factories import cycle, immediately
 from tests.factories.meetings import PDF
 from tests.integration.meetings.minutes.test_exchange import round_trip
@@ -59,12 +59,12 @@ def test_a_refused_file_keeps_the_title(office, db_session):
 def test_a_new_paragraphs_file_is_printed_locked_registered_and_exported(app, shared_database, db_session, world):
     meeting = cycle.create_closed_meeting(db_session, world)
     about = {"actor": cycle.office(world), "meeting": meeting}
-    paragraph = writing.add_paragraph(db_session, heading="Besök", **about)
+    paragraph = paragraph_edits.add_paragraph(db_session, heading="Besök", **about)
     at = about | {"paragraph_id": paragraph.id}
-    writing.save_paragraph(db_session, version=1, heading="Besök", clauses=["tacka"], confirmed=True, **at)
+    paragraph_edits.save_paragraph(db_session, version=1, heading="Besök", clauses=["tacka"], confirmed=True, **at)
     annex = added_files.add_file(db_session, filename="a.pdf", content=PDF, title="Bildspel", **at)
     with pytest.raises(DomainError, match="has_files"):
-        writing.remove_paragraph(db_session, **at)
+        paragraph_edits.remove_paragraph(db_session, **at)
 
     version = cycle.freeze_and_sign(db_session, world, meeting)
 

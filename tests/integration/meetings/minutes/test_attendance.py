@@ -11,8 +11,11 @@ from app.association.organisation.services.board_size import confirm_board_seats
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, Ruling
-from app.meetings.minutes.services import attendance, changes, duties, session, writing
-from app.meetings.minutes.services.attendance import RosterMark
+from app.meetings.minutes.services.attendance import presence_changes, roll_call
+from app.meetings.minutes.services.attendance.roll_call import RosterMark
+from app.meetings.minutes.services.lifecycle import open_and_close
+from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.signatures import officers
 from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_summoned
 
 
@@ -22,7 +25,7 @@ def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Sess
     for seat in db_session.query(Seat).filter_by(person_id=former_member.id, valid_to=date(2019, 3, 31)):
         seat.valid_to = date(2016, 11, 17)
     db_session.flush()
-    session.open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
+    open_and_close.open_meeting(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
     people = {p.name: p for p in seed_meeting.facts.attendees}
     assert "Karin Wallmark" not in people
     assert people["Ingrid Sandahl"].present
@@ -34,7 +37,7 @@ def test_opening_makes_the_roster_from_the_seats_of_the_day_f11(db_session: Sess
 
 def test_opening_twice_is_refused_and_changes_nothing(opened: SeedMeeting) -> None:
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-        session.open_meeting(opened.session, actor=opened.actor, meeting=opened.meeting)
+        open_and_close.open_meeting(opened.session, actor=opened.actor, meeting=opened.meeting)
 
 
 def test_the_roster_is_marked_in_one_go(opened: SeedMeeting) -> None:
@@ -56,19 +59,19 @@ def test_two_substitutes_cannot_have_the_same_seat(opened: SeedMeeting) -> None:
     anneli = opened.attendee("anneli")
     marks = [RosterMark(opened.attendee(key), present=True, replaces_id=anneli) for key in ("rolf", "ulla")]
     with pytest.raises(DomainError) as refused:
-        attendance.set_attendance(opened.session, actor=opened.actor, meeting=opened.meeting, marks=marks)
+        roll_call.set_attendance(opened.session, actor=opened.actor, meeting=opened.meeting, marks=marks)
     absent = [RosterMark(mark.attendance_id, present=False, replaces_id=anneli) for mark in marks]
-    attendance.set_attendance(opened.session, actor=opened.actor, meeting=opened.meeting, marks=absent)
+    roll_call.set_attendance(opened.session, actor=opened.actor, meeting=opened.meeting, marks=absent)
     assert refused.value.details == {"other": "Rolf Hedqvist", "regular": "Anneli Nyhlén"}
 
 
 def test_somebody_of_another_meeting_is_not_found(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
-        changes.remove_change(
+        presence_changes.remove_change(
             opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=99999, change_id=1
         )
     with pytest.raises(NotFound):
-        changes.add_change(
+        presence_changes.add_change(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -95,7 +98,7 @@ def test_removing_an_attendance_change_is_idempotent(opened: SeedMeeting) -> Non
     assert attendee is not None
     assert attendee.changes[0].clock == time(10, 5)
     for _ in range(2):
-        changes.remove_change(
+        presence_changes.remove_change(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -109,7 +112,7 @@ def test_removing_an_attendance_change_is_idempotent(opened: SeedMeeting) -> Non
 def add_guest(seed_meeting: SeedMeeting, **values: Any) -> Any:
     """Add a guest to the attendance list."""
     fields = {"capacity": Capacity.GUEST, "family_name": "Ytterström", **values}
-    return attendance.add_person(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
+    return roll_call.add_person(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
 
 
 def test_a_guest_may_be_new_to_the_register_and_there_for_one_paragraph(opened: SeedMeeting) -> None:
@@ -137,7 +140,7 @@ def test_a_seat_in_the_board_cannot_be_given_on_the_roster_f11(opened: SeedMeeti
         add_guest(opened, capacity=Capacity.REGULAR)
     row = add_guest(opened)
     with pytest.raises(DomainError, match=r"attendance\.only_outsiders"):
-        attendance.edit_person(
+        roll_call.edit_person(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -156,7 +159,7 @@ def test_a_new_guest_needs_a_name(opened: SeedMeeting) -> None:
 def test_what_is_printed_after_a_guests_name_can_be_changed(opened: SeedMeeting) -> None:
     row = add_guest(opened)
     for _ in range(2):
-        attendance.edit_person(
+        roll_call.edit_person(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -176,9 +179,7 @@ def test_a_guest_can_be_taken_off_but_not_the_secretary_or_a_regular(opened: See
     row = add_guest(opened, from_paragraph_id=opened.paragraph(63))
 
     def remove(attendance_id: int) -> None:
-        attendance.remove_person(
-            opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=attendance_id
-        )
+        roll_call.remove_person(opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=attendance_id)
 
     remove(row.id)
     for key in ("helena", "karin"):
@@ -195,7 +196,7 @@ def assign_duties(seed_meeting: SeedMeeting, **values: Any) -> None:
         "attester_ids": [seed_meeting.attendee("karin")],
         **values,
     }
-    duties.set_duties(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
+    officers.set_duties(seed_meeting.session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, **fields)
 
 
 def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(opened: SeedMeeting) -> None:
@@ -205,7 +206,7 @@ def test_the_elected_attester_is_written_into_the_paragraph_until_it_is_touched(
 
     def write(**values):
         row = opened.facts.at(4)
-        writing.save_paragraph(
+        paragraph_edits.save_paragraph(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -259,13 +260,13 @@ def test_an_attester_who_comes_later_may_be_elected(opened: SeedMeeting) -> None
 def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
     def set_times(**values: Any) -> None:
         fields = {"opened_at": time(9, 5), "closed_at": None, "place": "Björnen", **values}
-        session.set_times(opened.session, actor=opened.actor, meeting=opened.meeting, **fields)
+        open_and_close.set_times(opened.session, actor=opened.actor, meeting=opened.meeting, **fields)
 
     set_times()
     set_times()
     assert (opened.facts.opened_at, opened.facts.closed_at) == (time(9, 5), None)
     assert opened.facts.place == "Björnen"
-    session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(13))
+    open_and_close.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(13))
     set_times(closed_at=time(14))
     assert opened.facts.closed_at == time(14)
     last = opened.facts.paragraphs[-1]
@@ -278,12 +279,12 @@ def test_times_and_place_can_be_corrected(opened: SeedMeeting) -> None:
 def test_nothing_can_be_marked_before_the_opening(db_session: Session) -> None:
     seed_meeting = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
-        attendance.set_attendance(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, marks=[])
+        roll_call.set_attendance(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting, marks=[])
 
 
 def test_rule_k12_guest_who_raised_a_recusal_cannot_be_removed(opened: SeedMeeting) -> None:
     row = add_guest(opened)
-    changes.recuse(
+    presence_changes.recuse(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -293,7 +294,7 @@ def test_rule_k12_guest_who_raised_a_recusal_cannot_be_removed(opened: SeedMeeti
         raised_by_id=row.id,
     )
     with pytest.raises(DomainError, match=r"attendance\.raised_recusal"):
-        attendance.remove_person(opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=row.id)
+        roll_call.remove_person(opened.session, actor=opened.actor, meeting=opened.meeting, attendance_id=row.id)
 
 
 def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_seat_is_refused(
@@ -306,7 +307,7 @@ def test_rule_sub_a_substitute_who_serves_elsewhere_or_for_one_who_keeps_the_sea
 
     def recuse(recused_key: str, substitute: str, **values: Any) -> None:
         fields = {"to_paragraph_id": opened.paragraph(66), **values}
-        changes.recuse(
+        presence_changes.recuse(
             opened.session,
             actor=opened.actor,
             meeting=opened.meeting,
@@ -335,7 +336,7 @@ def test_rule_sub_recused_substitute_in_a_vacant_seat_can_be_replaced(opened: Se
         mark_present(opened, key, present=True)
     add_change(opened, "rolf", ChangeKind.SERVING, 57, vacant=True)
     assert opened.facts.table.quorum(8).text == "6 av 6, beslutsför"
-    changes.recuse(
+    presence_changes.recuse(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,

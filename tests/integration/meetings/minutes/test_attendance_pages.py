@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Role
 from app.meetings.minutes.domain.terms import ChangeKind
-from app.meetings.minutes.services import session
+from app.meetings.minutes.services.lifecycle import open_and_close
 from tests.factories.minutes import SeedMeeting, add_change, mark_present, seed_minutes_summoned
 from tests.support.html_client import HtmlClient
 
@@ -238,7 +238,7 @@ def test_meeting_page_links_to_attendance_and_editor_only_for_editors(
     editor = "/sammantraden/2016-11-18/protokoll/skriv"
     assert f'href="{editor}"' in client.get("/sammantraden/2016-11-18").text
     assert f'href="{PAGE}"' in client.get(editor).text
-    session.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14))
+    open_and_close.close_meeting(opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14))
     assert f'href="{editor}"' in client.get("/sammantraden/2016-11-18").text
     assert f'href="{PAGE}"' in client.get(editor).text
     sign_in(client, Role.AUDITOR)

@@ -8,9 +8,9 @@ from sqlalchemy import select
 
 from app.kernel.health import locks
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.decision_checks import decision_problems
-from app.meetings.minutes.domain.shortcuts import is_untouched
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_checks import decision_problems
+from app.meetings.minutes.domain.decision.quick_outcomes import is_untouched
 from app.meetings.minutes.models import Paragraph
 from app.site.search import services as search
 from app.site.search.models import SearchWord

@@ -8,7 +8,7 @@ from app.association.register import queries as register
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, MeetingState
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.factories import cycle
 
 HELD = date(2016, 11, 18)

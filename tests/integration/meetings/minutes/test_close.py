@@ -5,26 +5,27 @@ from datetime import time
 import pytest
 
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.assumed import with_closing
-from app.meetings.minutes.domain.endings import NOTED_CLAUSE
-from app.meetings.minutes.domain.shortcuts import NO_INFORMATION, Shortcut, find_shortcut
-from app.meetings.minutes.services import shortcuts, writing
-from app.meetings.minutes.services.closing import correct_opening
-from app.meetings.minutes.services.session import close_meeting
+from app.meetings.minutes.domain.decision.quick_outcomes import NO_INFORMATION, Shortcut, find_shortcut
+from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE
+from app.meetings.minutes.domain.locking.unconfirmed_defaults import with_closing
+from app.meetings.minutes.services.decision import quick_outcomes
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
+from app.meetings.minutes.services.locking.close_and_freeze import correct_opening
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 
 CLOSED = "Ordföranden avslutar sammanträdet kl. 14.00."
 
 
 def test_the_close_stays_last_and_is_not_decided(opened):
     about = {"actor": opened.actor, "meeting": opened.meeting}
-    close = writing.add_paragraph(opened.session, heading="Mötets avslutande", **about)
-    unused = writing.add_paragraph(opened.session, heading="Informationsärenden", kind=close.kind, **about)
+    close = paragraph_edits.add_paragraph(opened.session, heading="Mötets avslutande", **about)
+    unused = paragraph_edits.add_paragraph(opened.session, heading="Informationsärenden", kind=close.kind, **about)
     close.from_proposal = unused.from_proposal = True
-    writing.move_paragraph(opened.session, paragraph_id=unused.id, step=1, **about)
+    paragraph_edits.move_paragraph(opened.session, paragraph_id=unused.id, step=1, **about)
 
-    finished_ids = shortcuts.apply_shortcuts(opened.session, paragraph_ids={close.id, unused.id}, **about)
+    finished_ids = quick_outcomes.apply_shortcuts(opened.session, paragraph_ids={close.id, unused.id}, **about)
 
     assert finished_ids == [unused.id]
     assert [row.id for row in queries.list_paragraphs(opened.session, opened.meeting.id)][-2:] == [unused.id, close.id]
@@ -47,12 +48,12 @@ def test_an_item_with_a_proposal_is_not_made_the_close_by_its_heading(opened, cl
 def test_a_sub_items_own_paragraph_is_not_the_close(opened):
     about = {"actor": opened.actor, "meeting": opened.meeting}
     first, second, *others = (paragraph.id for paragraph in opened.facts.paragraphs)
-    own = writing.add_paragraph(
+    own = paragraph_edits.add_paragraph(
         opened.session, heading="Avslutning", kind=ItemKind.INFORMATION, after_id=first, divided_id=first, **about
     )
     own.from_proposal = True
 
-    writing.move_paragraph(opened.session, paragraph_id=own.id, step=1, **about)
+    paragraph_edits.move_paragraph(opened.session, paragraph_id=own.id, step=1, **about)
 
     facts = opened.facts
     assert [paragraph.id for paragraph in facts.paragraphs] == [first, second, own.id, *others]
@@ -66,8 +67,8 @@ def test_a_sub_items_own_paragraph_is_not_the_close(opened):
 )
 def test_the_closing_sentence_is_stored_where_the_preview_had_it(opened, background, expected):
     about = {"actor": opened.actor, "meeting": opened.meeting}
-    writing.add_paragraph(opened.session, heading="Avslutning", **about).background = "Ordföranden tackar."
-    writing.add_paragraph(opened.session, heading="Mötet avslutas", **about).background = background
+    paragraph_edits.add_paragraph(opened.session, heading="Avslutning", **about).background = "Ordföranden tackar."
+    paragraph_edits.add_paragraph(opened.session, heading="Mötet avslutas", **about).background = background
     preview = with_closing(opened.facts, time(14), None)
 
     close_meeting(opened.session, closed_at=time(14), **about)
@@ -78,30 +79,30 @@ def test_the_closing_sentence_is_stored_where_the_preview_had_it(opened, backgro
 
 def test_the_roll_call_notes_the_attendance_and_decides_nothing(opened):
     about = {"actor": opened.actor, "meeting": opened.meeting}
-    roll_call = writing.add_paragraph(opened.session, heading="Upprop", kind=ItemKind.INFORMATION, **about)
+    roll_call = paragraph_edits.add_paragraph(opened.session, heading="Upprop", kind=ItemKind.INFORMATION, **about)
     roll_call.from_proposal = True
 
-    shortcuts.apply_shortcut(opened.session, paragraph_id=roll_call.id, shortcut=Shortcut.ROLL_CALL, **about)
+    quick_outcomes.apply_shortcut(opened.session, paragraph_id=roll_call.id, shortcut=Shortcut.ROLL_CALL, **about)
 
     assert (roll_call.background, roll_call.clauses) == ("Närvaron antecknas i protokollet.", [])
 
 
 def test_information_is_noted_with_one_click(opened):
     about = {"actor": opened.actor, "meeting": opened.meeting}
-    report = writing.add_paragraph(opened.session, heading="Hyran", kind=ItemKind.INFORMATION, **about)
+    report = paragraph_edits.add_paragraph(opened.session, heading="Hyran", kind=ItemKind.INFORMATION, **about)
     report.from_proposal = True
 
-    shortcuts.apply_shortcut(opened.session, paragraph_id=report.id, shortcut=Shortcut.NOTED, **about)
+    quick_outcomes.apply_shortcut(opened.session, paragraph_id=report.id, shortcut=Shortcut.NOTED, **about)
 
     assert report.texts == (NOTED_CLAUSE,)
 
 
 def test_a_paragraph_that_is_finished_as_written_keeps_its_text_and_decides_nothing(opened):
     about = {"actor": opened.actor, "meeting": opened.meeting}
-    report = writing.add_paragraph(opened.session, heading="Hyran", kind=ItemKind.INFORMATION, **about)
+    report = paragraph_edits.add_paragraph(opened.session, heading="Hyran", kind=ItemKind.INFORMATION, **about)
     report.from_proposal, report.background = True, "Hyran höjs i mars."
 
-    shortcuts.apply_shortcut(opened.session, paragraph_id=report.id, shortcut=Shortcut.AS_WRITTEN, **about)
+    quick_outcomes.apply_shortcut(opened.session, paragraph_id=report.id, shortcut=Shortcut.AS_WRITTEN, **about)
 
     assert (report.background, report.clauses, report.from_proposal) == ("Hyran höjs i mars.", [], False)
 

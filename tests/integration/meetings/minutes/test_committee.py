@@ -1,4 +1,4 @@
-"""A committee meets like the board, with seats, words and § numbers of its own (fault W7)."""
+"""A committee meets like the board, with seats, words and § numbers of its own."""
 
 from dataclasses import replace
 from datetime import date
@@ -11,7 +11,7 @@ from app.association.organisation.services import association as association_ser
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import WaitingReason
-from app.meetings.agenda.queries import agenda
+from app.meetings.agenda.queries.items import agenda
 from app.meetings.minutes import queries
 from tests.factories import cycle
 from tests.factories import meetings as make

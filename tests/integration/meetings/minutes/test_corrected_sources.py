@@ -11,8 +11,11 @@ from app.association.organisation.models import Seat
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.register.services import cases, records
 from app.kernel.core import clock
-from app.meetings.agenda.services import reporting, withdrawing
-from app.meetings.minutes.services import added_files, attendance, freezing
+from app.meetings.agenda.services.annexes import annex_withdrawal
+from app.meetings.agenda.services.items import reported_records
+from app.meetings.minutes.services.attendance import roll_call
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import added_files
 from tests.factories import cycle, saved_mail
 from tests.factories.meetings import PDF
 from tests.support.emails import build_eml
@@ -38,7 +41,7 @@ def correct_seat(browser, held, person, **values):
 
 def lock(held):
     held.session.expire_all()
-    return freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
+    return minutes_lock.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
 
 
 def unlock(browser):
@@ -72,7 +75,7 @@ def test_rule_f11_role_and_member_follow_the_seat(browser, held_meeting, world, 
         browser, held_meeting, member, role="vice_chair", member_organisation_id=other_member.member_organisation_id
     )
 
-    assert freezing.warn_of_seats(held_meeting.session, held_meeting.facts) == []
+    assert minutes_lock.warn_of_seats(held_meeting.session, held_meeting.facts) == []
     line = find_line(lock(held_meeting), member)
     assert (line["roll"], line["organisation"]) == ("vice ordförande", other_member.where)
     change = f"{member.name} från ledamot ({member.where}) till vice ordförande ({other_member.where})"
@@ -107,7 +110,7 @@ def test_a_corrected_term_lists_the_person_as_absent(as_user, db_session, world)
 
 
 def test_only_fields_that_are_printed_are_offered(browser, held_meeting, member):
-    guest = attendance.add_person(
+    guest = roll_call.add_person(
         held_meeting.session, actor=None, meeting=held_meeting.meeting, capacity="guest", family_name="Vinge"
     )
 
@@ -119,8 +122,8 @@ def test_only_fields_that_are_printed_are_offered(browser, held_meeting, member)
 
 
 def test_a_seat_does_not_change_a_paragraph_that_is_locked_by_itself(browser, held_meeting, world):
-    held_meeting.do(freezing.declare_immediate)
-    held_meeting.do(freezing.freeze_immediate)
+    held_meeting.do(minutes_lock.declare_immediate)
+    held_meeting.do(minutes_lock.freeze_immediate)
     vice = held_meeting.facts.by_person(world.vice_chair.person_id)
     page = f"{DAY}/justering/paragraf/{held_meeting.about('Förlängning').number}"
     assert DIFFERS not in browser.get(page).words
@@ -207,13 +210,13 @@ def test_only_the_office_withdraws_an_annex(client, sign_in, opened):
 
 def test_a_paragraph_that_is_locked_by_itself_keeps_its_words_on_a_withdrawn_annex(held_meeting):
     annex = held_meeting.do(added_files.add_file, filename="Bilder.pdf", content=PDF)
-    held_meeting.do(freezing.declare_immediate)
-    held_meeting.do(freezing.freeze_immediate)
+    held_meeting.do(minutes_lock.declare_immediate)
+    held_meeting.do(minutes_lock.freeze_immediate)
     session, meeting = held_meeting.session, held_meeting.meeting
 
-    withdrawing.set_withdrawn(session, None, meeting=meeting, file_id=annex.file_version_id, withdrawn=True)
+    annex_withdrawal.set_withdrawn(session, None, meeting=meeting, file_id=annex.file_version_id, withdrawn=True)
 
-    codes = {problem.code for problem in freezing.list_freezing_problems(session, held_meeting.facts)}
+    codes = {problem.code for problem in minutes_lock.list_freezing_problems(session, held_meeting.facts)}
     assert "freeze.immediate_differs" not in codes
 
 
@@ -229,7 +232,9 @@ def reported(db_session, world):
     note = records.register_record(db_session, actor=actor, case_id=case.id, content="Felnotis")
     db_session.flush()
     for record in (email, note):
-        reporting.report_record(db_session, actor=actor, record=record, meeting_id=meeting.id, approves_title=True)
+        reported_records.report_record(
+            db_session, actor=actor, record=record, meeting_id=meeting.id, approves_title=True
+        )
     return cycle.hold(db_session, world, meeting), email, note
 
 
@@ -245,7 +250,7 @@ def test_a_reported_record_follows_until_the_lock(browser, db_session, world, re
     correct_record(browser, note, content="Samtal om hyran", **approval)
 
     db_session.expire_all()
-    text = str(freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting).data)
+    text = str(minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting).data)
     found = [word for word in ("Felrubrik", "Felnotis", "Lokalfrågan", "Samtal om hyran") if word in text]
     assert found == (["Lokalfrågan", "Samtal om hyran"] if approval else [])
     assert DIFFERS not in browser.get(f"{DAY}/justering").words
@@ -253,7 +258,7 @@ def test_a_reported_record_follows_until_the_lock(browser, db_session, world, re
 
 def test_a_record_that_is_corrected_after_the_lock_shows_on_the_signing_page(browser, db_session, world, reported):
     meeting, email, note = reported
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     correct_record(browser, email, content="Lokalfrågan", approves_title="y")
     correct_record(browser, note, content="Samtal om hyran", approves_title="y")

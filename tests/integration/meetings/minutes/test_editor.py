@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.database import audit_log
 from app.meetings.minutes.models import Paragraph, UnsavedText
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories.minutes import SeedMeeting, seed_minutes_closed
 from tests.support.html_client import HtmlClient, Page, get_version_number
 
@@ -266,11 +266,11 @@ def test_the_log_has_one_row_per_person_and_sitting(office: HtmlClient, opened: 
 def test_frozen_minutes_cannot_be_edited(client: HtmlClient, sign_in: Any, db_session: Session) -> None:
     seed_meeting = seed_minutes_closed(db_session)
     row = seed_meeting.facts.at(6)
-    freezing.freeze_minutes(
+    minutes_lock.freeze_minutes(
         db_session,
         actor=seed_meeting.actor,
         meeting=seed_meeting.meeting,
-        version=freezing.compute_fingerprint(db_session, seed_meeting.facts),
+        version=minutes_lock.compute_fingerprint(db_session, seed_meeting.facts),
     )
     sign_in(client, seed_meeting.user("helena"))
     assert client.get(f"{WRITE}?oppen=6").status_code == 303

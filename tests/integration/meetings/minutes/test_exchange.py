@@ -14,7 +14,8 @@ from app.kernel.database import audit_chain, audit_log, db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import exchange, queries, services
-from app.meetings.minutes.services import attestation, freezing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.signatures import attestation
 from app.meetings.signing import services as signing
 from tests.factories import cycle, immediately, people
 from tests.factories.minutes import seed_minutes_closed
@@ -53,7 +54,7 @@ def test_paper_signatures_voided_versions_and_extracts_are_exported(app, db_sess
     actor = cycle.office(world)
     meeting, _ = cycle.create_frozen_minutes(db_session, world)
     services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 3")
-    version = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=actor, meeting=meeting)
     chair, *others = cycle.signers(world)
     signing.register_paper(
         db_session,

@@ -3,11 +3,11 @@
 import pytest
 
 from app.meetings.agenda.domain import ReplyAnswer
-from app.meetings.agenda.services import replying
+from app.meetings.agenda.services.summons import replies
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Mode
-from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services import session
+from app.meetings.minutes.queries import draft_rows
+from app.meetings.minutes.services.lifecycle import open_and_close
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -28,9 +28,9 @@ def opened(db_session, world):
         make.send_summons(db_session, world, meeting)
         people = [(world.board_users[number], answer) for number, answer in answers.items()]
         for user, answer in people:
-            replying.give_answer(db_session, actor=None, meeting=meeting, person_id=user.person_id, answer=answer)
-        session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
-        rows = writing.list_attendances(db_session, meeting.id)
+            replies.give_answer(db_session, actor=None, meeting=meeting, person_id=user.person_id, answer=answer)
+        open_and_close.open_meeting(db_session, actor=make.director(world), meeting=meeting)
+        rows = draft_rows.list_attendances(db_session, meeting.id)
         return {row.person_id: row for row in rows}, meeting
 
     return open_after_answers

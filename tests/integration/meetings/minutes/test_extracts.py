@@ -14,8 +14,10 @@ from app.kernel.core.errors import DomainError
 from app.meetings.minutes import services
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import Extract
-from app.meetings.minutes.queries import frozen
-from app.meetings.minutes.services import attestation, changes, freezing
+from app.meetings.minutes.queries import frozen_versions
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.signatures import attestation
 from tests.factories import cycle
 from tests.support.snapshots import snapshot
 
@@ -29,7 +31,7 @@ def attest_with_late_member(session, world):
     facts = cycle.load_minutes_facts(session, meeting)
     vice = next(p for p in facts.attendees if p.person_id == world.vice_chair.person_id)
     for kind, first, last in ((ChangeKind.ARRIVED, 5, None), (ChangeKind.RECUSED, 6, 6)):
-        changes.add_change(
+        presence_changes.add_change(
             session,
             actor=None,
             meeting=meeting,
@@ -39,7 +41,7 @@ def attest_with_late_member(session, world):
             to_paragraph_id=facts.at(last).id if last else None,
             at=time(10, 15) if kind is ChangeKind.ARRIVED else None,
         )
-    version = freezing.freeze_minutes(session, actor=None, meeting=meeting)
+    version = minutes_lock.freeze_minutes(session, actor=None, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     return meeting
@@ -99,7 +101,7 @@ def test_rule_att_extract_names_the_signers_of_its_paragraphs(db_session, world)
     meeting = cycle.create_closed_meeting(db_session, world)
     fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
     chair = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.chairs)
-    changes.recuse(
+    presence_changes.recuse(
         db_session,
         actor=None,
         meeting=meeting,
@@ -107,7 +109,7 @@ def test_rule_att_extract_names_the_signers_of_its_paragraphs(db_session, world)
         from_paragraph_id=fifth.id,
         to_paragraph_id=fifth.id,
     )
-    version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
     users = {user.person_id: user for user in (*cycle.signers(world), *world.board_users)}
     for signer in version.signers:
         cycle.sign(db_session, meeting, version, users[signer.person_id])
@@ -144,7 +146,7 @@ def test_an_extract_is_kept_as_word_and_registered(db_session, world):
     assert "Förstudie om psykisk hälsa" not in text
     record = db_session.scalars(select(Record).order_by(Record.id.desc()).limit(1)).one()
     assert (record.content, record.files[0].file_version_id) == ("Protokollsutdrag §§ 4–5", file.id)
-    assert [row.paragraphs for row in frozen.list_extracts(db_session, meeting.id)] == ["§§ 4–5"]
+    assert [row.paragraphs for row in frozen_versions.list_extracts(db_session, meeting.id)] == ["§§ 4–5"]
 
 
 @pytest.mark.parametrize(("numbers", "code"), [([], "extract.no_paragraphs"), ([99], "extract.unknown")])

@@ -14,7 +14,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.documents import build_minutes_context
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import hard_meeting as hard
 from tests.factories import people
 from tests.integration.meetings.minutes.exchange_help import reset_database
@@ -70,7 +70,7 @@ def test_the_minutes_say_what_happened(db_session, play):
 
 
 def test_word_document_contains_every_expected_line(db_session, play):
-    minutes_file = freezing.render_minutes(db_session, hard.HELD, None)
+    minutes_file = minutes_lock.render_minutes(db_session, hard.HELD, None)
 
     document = docx.Document(BytesIO(minutes_file.rendered.content))
     cells = [cell.text for table in document.tables for row in table.rows for cell in row.cells]
@@ -83,11 +83,11 @@ def test_word_document_contains_every_expected_line(db_session, play):
 
 def test_minutes_are_complete_and_every_chair_and_secretary_signs(db_session, play):
     errors = [
-        problem for problem in freezing.list_freezing_problems(db_session, play.facts) if problem.weight == "error"
+        problem for problem in minutes_lock.list_freezing_problems(db_session, play.facts) if problem.weight == "error"
     ]
     assert errors == []
 
-    play.do(freezing.freeze_minutes)
+    play.do(minutes_lock.freeze_minutes)
 
     context = build_minutes_context(play.facts, organisation.get_association(db_session))
     assert [(signer["namn"], signer["roll"], signer["paragrafer"]) for signer in context["underskrifter"]] == [
@@ -144,5 +144,7 @@ def test_legacy_file_without_options_keeps_its_text_and_blocks_freezing(imported
         "vinnande förslaget: avslag på ansökan."
     ) in application
     assert ("avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov") in application
-    error_codes = [problem.code for problem in freezing.list_freezing_problems(*imported) if problem.weight == "error"]
+    error_codes = [
+        problem.code for problem in minutes_lock.list_freezing_problems(*imported) if problem.weight == "error"
+    ]
     assert error_codes.count("freeze.question_unknown") == 6

@@ -1,4 +1,4 @@
-"""Meetings past midnight and over two days, from the plan to the minutes (fault W7)."""
+"""Meetings past midnight and over two days, from the plan to the minutes."""
 
 from datetime import date, time
 from io import BytesIO
@@ -9,8 +9,8 @@ from icalendar import Calendar
 
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import exchange, queries
-from app.meetings.minutes.queries import writing
-from app.meetings.minutes.services.adjournments import adjourn
+from app.meetings.minutes.queries import draft_rows
+from app.meetings.minutes.services.lifecycle.breaks import adjourn
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import NEW
 
@@ -92,7 +92,7 @@ def test_a_meeting_of_two_days(office, db_session, world, office_at):
 
     # Rule K7: the fortnight is counted from the last day, wherever it is shown.
     assert queries.get_attestation_dates(db_session, meeting.id).last_day == date(2017, 3, 11)
-    assert writing.map_unfinished_minutes(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
+    assert draft_rows.map_unfinished_minutes(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
 
 
 def test_moving_a_two_day_meeting_keeps_its_length(office, db_session):

@@ -12,14 +12,19 @@ from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.domain.facts import ActKind
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome, RecusalGround
 from app.meetings.minutes.models import MinutesVersion, Paragraph
-from app.meetings.minutes.services import changes, deliberating, freezing, outcomes, writing
-from app.meetings.minutes.services.adjournments import adjourn
-from app.meetings.minutes.services.sub_items import separate_sub_item
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.lifecycle.breaks import adjourn
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.paragraphs.sub_items import separate_sub_item
+from app.meetings.minutes.services.voting import deliberation
 from tests.factories import board, cycle, immediately
 from tests.factories.meetings import create_meeting
 
@@ -42,7 +47,7 @@ def is_refused(session, statement) -> bool:
 
 
 def change_heading(session, meeting, paragraph):
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         session,
         actor=None,
         meeting=meeting,
@@ -60,10 +65,10 @@ WRITES = {
     "remove a clause": lambda s, m, o: services.remove_clause(
         s, actor=None, meeting=m, paragraph_id=o.id, key=o.draft.clauses[0].key
     ),
-    "declare again": lambda s, m, o: freezing.declare_immediate(s, actor=None, meeting=m, paragraph_id=o.id),
-    "revoke": lambda s, m, o: freezing.revoke_immediate(s, actor=None, meeting=m, paragraph_id=o.id),
-    "remove": lambda s, m, o: writing.remove_paragraph(s, actor=None, meeting=m, paragraph_id=o.id),
-    "move": lambda s, m, o: writing.move_paragraph(s, actor=None, meeting=m, paragraph_id=o.id, step=1),
+    "declare again": lambda s, m, o: minutes_lock.declare_immediate(s, actor=None, meeting=m, paragraph_id=o.id),
+    "revoke": lambda s, m, o: minutes_lock.revoke_immediate(s, actor=None, meeting=m, paragraph_id=o.id),
+    "remove": lambda s, m, o: paragraph_edits.remove_paragraph(s, actor=None, meeting=m, paragraph_id=o.id),
+    "move": lambda s, m, o: paragraph_edits.move_paragraph(s, actor=None, meeting=m, paragraph_id=o.id, step=1),
     "outcome": lambda s, m, o: outcomes.set_outcome(
         s, actor=None, meeting=m, paragraph_id=o.id, outcome=Outcome.TABLED
     ),
@@ -71,10 +76,10 @@ WRITES = {
     "adjournment": lambda s, m, o: adjourn(
         s, actor=None, meeting=m, paragraph_id=o.id, starts_at=time(10), ends_at=time(11)
     ),
-    "not taking part": lambda s, m, o: deliberating.set_not_taking_part(
+    "not taking part": lambda s, m, o: deliberation.set_not_taking_part(
         s, actor=None, meeting=m, paragraph_id=o.id, attendance_ids=[]
     ),
-    "order of acts": lambda s, m, o: deliberating.move_in_paragraph(
+    "order of acts": lambda s, m, o: deliberation.move_in_paragraph(
         s, actor=None, meeting=m, paragraph_id=o.id, part=ActKind.MOTION, row_id=1, step=1
     ),
 }
@@ -109,7 +114,7 @@ def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refus
     later = cycle.load_minutes_facts(db_session, meeting).at(frozen_paragraph.place + 1)
 
     def leave(paragraph):
-        changes.add_change(
+        presence_changes.add_change(
             db_session,
             actor=None,
             meeting=meeting,
@@ -121,7 +126,7 @@ def test_rule_imm_a_change_of_the_attendance_that_reaches_the_paragraph_is_refus
     leave(later)
     savepoint = db_session.begin_nested()
     with pytest.raises(DomainError) as refusal:
-        changes.recuse(
+        presence_changes.recuse(
             db_session,
             actor=None,
             meeting=meeting,
@@ -148,7 +153,7 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     assert paragraph.immediate_version is None
     services.add_clause(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id, clause="be om en rapport")
-    second = freezing.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id)
+    second = minutes_lock.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=paragraph.id)
     assert (second.number, second.attestations) == (2, [])
     assert second.file_version.document_id == version.file_version.document_id
     log_messages = [e.sentence for e in audit_log.list_entries(db_session, db_session.get(Paragraph, paragraph.id))]
@@ -278,8 +283,8 @@ def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed
     person, common_args = (world.board_users[3].person, {"actor": cycle.office(world), "meeting": meeting})
     former_name, row = person.name, map_attendance_ids_by_person(db_session, meeting)[person.id]
     spans = {"from_paragraph_id": paragraph.id, "to_paragraph_id": paragraph.id}
-    changes.recuse(db_session, **common_args, attendance_id=row, **spans)
-    version = freezing.freeze_immediate(db_session, **common_args, paragraph_id=paragraph.id)
+    presence_changes.recuse(db_session, **common_args, attendance_id=row, **spans)
+    version = minutes_lock.freeze_immediate(db_session, **common_args, paragraph_id=paragraph.id)
     for user in cycle.signers(world):
         immediately.sign(db_session, version, user)
     for name in ("Åbreg", "Åberg"):
@@ -289,8 +294,10 @@ def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed
         )
     later = cycle.load_minutes_facts(db_session, meeting).at(paragraph.place + 1)
 
-    changes.add_change(db_session, **common_args, attendance_id=row, kind=ChangeKind.LEFT, from_paragraph_id=later.id)
-    minutes_data = freezing.freeze_minutes(db_session, **common_args).data
+    presence_changes.add_change(
+        db_session, **common_args, attendance_id=row, kind=ChangeKind.LEFT, from_paragraph_id=later.id
+    )
+    minutes_data = minutes_lock.freeze_minutes(db_session, **common_args).data
 
     assert minutes_data["paragrafer"][paragraph.place - 1]["jav"] == version.data["paragrafer"][0]["jav"]
     assert former_name in version.data["paragrafer"][0]["jav"][0]
@@ -301,21 +308,21 @@ def test_rule_imm_a_paragraph_is_not_removed_if_its_annex_would_return_to_a_froz
     meeting = create_meeting(db_session, world)
     at = {"actor": cycle.office(world), "meeting": meeting}
     item = agenda.add_item(db_session, **at, heading="Hyran", kind=ItemKind.INFORMATION, subordinate=True)
-    annexes.add_annex(db_session, **at, item_id=item.id, filename="Hyra.txt", content=b"12")
+    annex_files.add_annex(db_session, **at, item_id=item.id, filename="Hyra.txt", content=b"12")
     board.summon_and_open(db_session, world, meeting)
     shared = next(each for each in cycle.load_minutes_facts(db_session, meeting).paragraphs if each.sub_items)
     own = separate_sub_item(db_session, **at, paragraph_id=shared.id, item_id=item.id)
     services.add_clause(db_session, **at, paragraph_id=shared.id, clause="säga upp avtalet")
     cycle.read_every_decision(db_session, world, meeting)
-    freezing.declare_immediate(db_session, **at, paragraph_id=shared.id)
-    freezing.freeze_immediate(db_session, **at, paragraph_id=shared.id)
+    minutes_lock.declare_immediate(db_session, **at, paragraph_id=shared.id)
+    minutes_lock.freeze_immediate(db_session, **at, paragraph_id=shared.id)
 
     def is_told_to_differ():
-        problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
+        problems = minutes_lock.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
         return "freeze.immediate_differs" in {problem.code for problem in problems}
 
     with pytest.raises(DomainError, match=r"immediate\.would_change"), db_session.begin_nested():
-        writing.remove_paragraph(db_session, **at, paragraph_id=own.id)
+        paragraph_edits.remove_paragraph(db_session, **at, paragraph_id=own.id)
     assert not is_told_to_differ()
 
     db_session.delete(own)  # as 1.3.0 may have stored it

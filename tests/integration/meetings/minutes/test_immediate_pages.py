@@ -5,8 +5,9 @@ import re
 import pytest
 
 from app.meetings.minutes import services
-from app.meetings.minutes.services import access, freezing
-from app.meetings.minutes.services.duties import set_duties
+from app.meetings.minutes.services import access
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.signatures.officers import set_duties
 from tests.factories import cycle, immediately
 
 DAY = "/sammantraden/2016-11-18"
@@ -94,7 +95,7 @@ def test_rule_unl_voided_minutes_are_read_with_their_reason(as_user, db_session,
     old = office.get(f"{DAY}/lydelse/{version_id}")
     assert "Gäller inte" in old.text
     assert "Fel namn" in old.text
-    again = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    again = minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
     assert office.get(f"{DAY}/lydelse/{again.id}").status_code == 404
 
@@ -174,7 +175,7 @@ def test_rule_imm_pending_signers_get_a_task(as_user, db_session, world):
 def test_rule_imm_the_minutes_lead_to_the_paragraph_as_it_was_attested(as_user, db_session, world):
     meeting, _ = immediately.create_attested_paragraph(db_session, world)
     number = immediately.get_case_paragraph(db_session, meeting).number
-    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
 
     page = as_user(world.director).get(f"{DAY}/protokoll")

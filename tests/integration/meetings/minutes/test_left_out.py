@@ -9,8 +9,8 @@ from app.documents.files import services as files
 from app.documents.kinds import PROTOKOLL
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
-from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.access import build_current_context
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -38,7 +38,7 @@ def drop_field_from_template(field):
 def test_a_template_that_only_looks_otherwise_leaves_nothing_out(db_session, world_and_meeting):
     files.copy_template_to_folder(PROTOKOLL)
     facts = queries.load_minutes(db_session, world_and_meeting[1].id)
-    assert freezing.list_texts_missing_from_word(db_session, facts, build_current_context(db_session, facts)) == []
+    assert minutes_lock.list_texts_missing_from_word(db_session, facts, build_current_context(db_session, facts)) == []
 
 
 def test_text_omitted_by_the_template_needs_confirmation(db_session, world_and_meeting, as_user):
@@ -55,7 +55,7 @@ def test_text_omitted_by_the_template_needs_confirmation(db_session, world_and_m
     assert "Text som saknas i Word-dokumentet" in page.words
     assert background.split("\n")[0][:60] in page.words
     with pytest.raises(DomainError, match=r"freeze\.left_out"):
-        freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+        minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     fields = {"version": page.value("version")}
     assert office.post(f"{DAY}/las", data=fields).status_code == 422

@@ -7,12 +7,12 @@ import pytest
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.meetings.minutes.domain import options
-from app.meetings.minutes.domain.acts import build_deliberation_context, list_acts
 from app.meetings.minutes.domain.facts import ActKind, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import Choice, MotionKind
+from app.meetings.minutes.domain.voting import question_wording
+from app.meetings.minutes.domain.voting.deliberation_text import build_deliberation_context, list_acts
 from app.meetings.minutes.models import Ballot
-from app.meetings.minutes.services import deliberating
+from app.meetings.minutes.services.voting import deliberation
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened
 from tests.integration.meetings.minutes.deliberating_help import (
     PARAGRAPH_NUMBER,
@@ -38,14 +38,14 @@ def opened(db_session: Session) -> SeedMeeting:
 def get_sides(seed_meeting: SeedMeeting, question: str) -> tuple[Option, Option]:
     """Return the two options of one of the two questions."""
     if question == WHOLE:
-        return options.MAIN_QUESTION.sides
-    return options.TODAY, options.option_of(get_deliberation(seed_meeting).motions[0])
+        return question_wording.MAIN_QUESTION.sides
+    return question_wording.TODAY, question_wording.option_of(get_deliberation(seed_meeting).motions[0])
 
 
 def add_proposition(seed_meeting: SeedMeeting, question: str) -> int:
     """Record a question that the chair put and return its id."""
     fact = PropositionFacts(0, "", "", *get_sides(seed_meeting, question))
-    row = call_for_paragraph(seed_meeting, deliberating.save_proposition, proposition=fact)
+    row = call_for_paragraph(seed_meeting, deliberation.save_proposition, proposition=fact)
     return int(row.id)
 
 
@@ -96,7 +96,10 @@ def test_ballots_written_after_all_propositions_find_theirs_by_their_options(ope
     add_ballot(opened, WHOLE)
     add_ballot(opened, TODAY)
     assert list_order(opened) == ["P1", "O1", "P2", "O2"]
-    assert [each.yes for each in get_deliberation(opened).ballots] == [options.TODAY, options.PROPOSAL]
+    assert [each.yes for each in get_deliberation(opened).ballots] == [
+        question_wording.TODAY,
+        question_wording.PROPOSAL,
+    ]
 
 
 def test_question_settled_without_a_vote_precedes_the_next(opened: SeedMeeting) -> None:
@@ -112,11 +115,11 @@ def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(opened: S
     add_proposition(opened, WHOLE)
     last = add_ballot(opened, WHOLE)
     move = {"part": ActKind.BALLOT, "row_id": last, "step": -1}
-    call_for_paragraph(opened, deliberating.move_in_paragraph, **move)
+    call_for_paragraph(opened, deliberation.move_in_paragraph, **move)
     assert list_order(opened) == ["P1", "O1", "O2", "P2"]
-    call_for_paragraph(opened, deliberating.move_in_paragraph, **{**move, "step": 1})
+    call_for_paragraph(opened, deliberation.move_in_paragraph, **{**move, "step": 1})
     assert list_order(opened) == ["P1", "O1", "P2", "O2"]
-    call_for_paragraph(opened, deliberating.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
+    call_for_paragraph(opened, deliberation.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
     assert list_order(opened) == ["O1", "P2", "O2"]
 
 
@@ -140,9 +143,9 @@ def test_legacy_minutes_keep_all_propositions_first_until_one_is_added(opened: S
 def test_a_ballot_on_a_proposal_that_must_be_put_anew_comes_last(opened: SeedMeeting) -> None:
     amendment = build_option(save_motion(opened, "karin", kind=MotionKind.AMENDMENT, text="vänta", keys=(1,)))
     add_proposition(opened, WHOLE)
-    for winner, loser in ((amendment, options.PROPOSAL), (options.REJECTION, amendment)):
+    for winner, loser in ((amendment, question_wording.PROPOSAL), (question_wording.REJECTION, amendment)):
         call_for_paragraph(
-            opened, deliberating.save_proposition, proposition=PropositionFacts(0, "", "", winner, loser)
+            opened, deliberation.save_proposition, proposition=PropositionFacts(0, "", "", winner, loser)
         )
 
     add_ballot(opened, WHOLE)

@@ -9,7 +9,9 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome
-from app.meetings.minutes.services import changes, freezing, writing
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import board, cycle
 
 WRITE = "/sammantraden/2016-11-18/protokoll/skriv"
@@ -71,7 +73,7 @@ def test_typed_date_overrides_the_meeting_list_and_is_shown_again(db_session, me
 
 def test_a_tabled_point_leaves_the_others_and_comes_back_in_the_form(db_session, world, meeting, office):
     paragraph = get_paragraph(db_session, meeting)
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -112,7 +114,7 @@ def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(db_session, wor
     facts = cycle.load_minutes_facts(db_session, meeting)
     for attendee in facts.attendees:
         if attendee.seated and not attendee.chairs:
-            changes.add_change(
+            presence_changes.add_change(
                 db_session,
                 actor=cycle.office(world),
                 meeting=meeting,
@@ -137,7 +139,9 @@ def test_rule_f13_without_quorum_the_page_offers_what_is_allowed(db_session, wor
 def test_the_form_knows_its_paragraph_when_the_order_changes_meanwhile(db_session, world, meeting, office):
     paragraph = get_paragraph(db_session, meeting, "Förstudie")
     form = office.get(f"{WRITE}/{paragraph.place}/utfall").form() | {"outcome": "noted"}
-    writing.move_paragraph(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, step=-1)
+    paragraph_edits.move_paragraph(
+        db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id, step=-1
+    )
     db_session.commit()
     office.post(f"{WRITE}/{paragraph.place}/utfall", data=form)
     assert get_paragraph(db_session, meeting, "Förstudie").outcome is Outcome.NOTED
@@ -202,7 +206,7 @@ def test_rule_imm_confirmation_page_shows_which_numbers_become_fixed(db_session,
 
 
 def test_an_election_is_composed_and_added_to_the_decision(db_session, world, meeting, office):
-    writing.add_paragraph(
+    paragraph_edits.add_paragraph(
         db_session, actor=cycle.office(world), meeting=meeting, heading="Val av vice ordförande", kind=ItemKind.ELECTION
     )
     db_session.commit()
@@ -248,7 +252,7 @@ def test_outcome_page_refers_application_rulings_to_the_paragraph(db_session, wo
 
 
 def test_outcome_pages_redirect_once_the_minutes_are_frozen(db_session, world, meeting, office):
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     place = get_paragraph(db_session, meeting).place
     for page in ("utfall", "ajournering", "omedelbart", "val"):

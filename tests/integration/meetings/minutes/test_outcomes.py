@@ -14,12 +14,15 @@ from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import services
 from app.meetings.minutes.domain.facts import MotionFacts, PropositionFacts
-from app.meetings.minutes.domain.options import TODAY
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
+from app.meetings.minutes.domain.voting.question_wording import TODAY
 from app.meetings.minutes.models import Adjournment, Paragraph
-from app.meetings.minutes.services import deliberating, freezing, leaving_out, outcomes, returning, rulings, writing
-from app.meetings.minutes.services.adjournments import adjourn, remove_adjournment
-from app.meetings.minutes.services.decisions import add_clause, set_reworded
+from app.meetings.minutes.services.decision import outcomes, postponed_matters, rulings
+from app.meetings.minutes.services.decision.decision_clauses import add_clause, set_reworded
+from app.meetings.minutes.services.lifecycle.breaks import adjourn, remove_adjournment
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import omitted_items, paragraph_edits
+from app.meetings.minutes.services.voting import deliberation
 from tests.factories import board, cycle
 from tests.integration.meetings.minutes.deliberating_help import build_option
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -83,14 +86,14 @@ def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held_meeting)
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED)
     assert held_meeting.row().outcome is Outcome.TABLED
     with pytest.raises(DomainError) as refused:
-        held_meeting.do(freezing.declare_immediate)
+        held_meeting.do(minutes_lock.declare_immediate)
     assert refused.value.code == "immediate.no_quorum"
 
 
 def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held_meeting):
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
     assert held_meeting.about("Förlängning").clauses == ()
-    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    version = minutes_lock.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     frozen = next(row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"])
     assert frozen["anteckningar"] == ["Ärendet utgår."]
     assert frozen["beslut"] == []
@@ -99,7 +102,7 @@ def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held_
 def test_tabled_matter_is_queued_once_when_the_minutes_are_attested(held_meeting):
     held_meeting.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held_meeting.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.NOTED)
-    freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    minutes_lock.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     assert list_waiting_matters(held_meeting.session) == []
     held_meeting.attested()
 
@@ -112,7 +115,7 @@ def test_tabled_matter_is_queued_once_when_the_minutes_are_attested(held_meeting
     assert (matter.not_before, matter.paragraph_id, matter.part) == (NEXT, paragraph.id, 1)
     assert matter.told == f"{paragraph.label}, 18 november 2016"
 
-    returning.queue_postponed(held_meeting.session, held_meeting.facts, paragraph)
+    postponed_matters.queue_postponed(held_meeting.session, held_meeting.facts, paragraph)
     assert list_waiting_matters(held_meeting.session) == [matter]
 
 
@@ -172,9 +175,9 @@ def test_a_paragraph_without_a_case_comes_back_too(held_meeting):
 
 def test_a_motion_to_table_that_won_keeps_the_outcome_and_takes_the_day(held_meeting):
     mover = next(each.id for each in held_meeting.facts.attendees if each.chairs)
-    motion = held_meeting.do(deliberating.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,)))
+    motion = held_meeting.do(deliberation.save_motion, motion=MotionFacts(0, MotionKind.TABLING, (mover,)))
     finding = PropositionFacts(0, winner=build_option(motion), loser=TODAY)
-    held_meeting.do(deliberating.save_proposition, proposition=finding)
+    held_meeting.do(deliberation.save_proposition, proposition=finding)
 
     with pytest.raises(DomainError, match=r"decision\.set_by_motion"):
         held_meeting.do(outcomes.set_outcome, outcome=Outcome.DECIDED)
@@ -199,7 +202,7 @@ def test_closed_doors_are_the_first_note_of_the_paragraph(held_meeting):
     for closed in (True, True):
         held_meeting.do(outcomes.set_closed_doors, closed=closed)
     assert held_meeting.row().behind_closed_doors
-    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    version = minutes_lock.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     frozen = next(row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"])
     assert frozen["narvaro"][0] == "Ärendet behandlas inom stängda dörrar."
     events = [event.sentence for event in audit_log.list_entries(held_meeting.session, held_meeting.row())]
@@ -218,7 +221,7 @@ def test_adjournment_is_noted_at_its_paragraph_and_can_be_removed(held_meeting):
     assert [(b.starts_at, b.place) for b in held_meeting.facts.breaks] == [
         (time(11, 30), held_meeting.about("Förlängning").place)
     ]
-    version = freezing.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
+    version = minutes_lock.freeze_minutes(held_meeting.session, actor=held_meeting.actor, meeting=held_meeting.meeting)
     frozen = next(row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"])
     assert "Sammanträdet ajourneras kl. 11.30–12.30." in frozen["narvaro"]
     with pytest.raises(DomainError):
@@ -266,7 +269,7 @@ def test_a_paragraph_with_an_adjournment_is_not_removed(held_meeting):
     held_meeting.do(adjourn, starts_at=time(10), ends_at=time(11))
     held_meeting.session.flush()
     with pytest.raises(DomainError) as refused:
-        held_meeting.do(writing.remove_paragraph)
+        held_meeting.do(paragraph_edits.remove_paragraph)
     assert refused.value.code == "minutes.has_break"
 
 
@@ -300,11 +303,11 @@ def at_application(db_session, world):
 def test_a_withdrawal_cannot_be_recorded_in_a_paragraph_that_has_a_motion(db_session, at_application):
     driver, paragraph = at_application
     mover = next(person.id for person in driver.facts.attendees if person.chairs)
-    assert leaving_out.can_record_withdrawal(db_session, paragraph.case_id)
+    assert omitted_items.can_record_withdrawal(db_session, paragraph.case_id)
 
-    driver.do(deliberating.save_motion, paragraph.heading, motion=MotionFacts(0, MotionKind.APPROVAL, (mover,)))
+    driver.do(deliberation.save_motion, paragraph.heading, motion=MotionFacts(0, MotionKind.APPROVAL, (mover,)))
 
-    assert not leaving_out.can_record_withdrawal(db_session, paragraph.case_id)
+    assert not omitted_items.can_record_withdrawal(db_session, paragraph.case_id)
 
 
 def test_free_text_beside_a_grant_cannot_be_said_to_change_a_documents_wording(at_application):

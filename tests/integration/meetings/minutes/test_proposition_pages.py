@@ -2,11 +2,11 @@
 
 import pytest
 
-from app.meetings.minutes.domain.acts import dissent_sentences
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
 from app.meetings.minutes.domain.terms import MotionKind
+from app.meetings.minutes.domain.voting.deliberation_text import dissent_sentences
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
 from tests.factories.minutes import SeedMeeting
-from tests.integration.meetings.minutes.test_deliberating_pages import (
+from tests.integration.meetings.minutes.test_deliberation_pages import (
     APPROVED,
     PARAGRAPH_URL,
     get_deliberation,

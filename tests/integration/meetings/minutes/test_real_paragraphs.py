@@ -11,10 +11,11 @@ import pytest
 
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services import agenda, summoning
+from app.meetings.agenda.services.items import agenda
+from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.support.page_lint import text_of
 from tests.support.paper import confirm_attendance
@@ -50,7 +51,7 @@ def summon(session, world):
     )
     where = {"actor": actor, "meeting": meeting}
     item = agenda.add_item(session, heading=HEADING, kind=ItemKind.DECISION, clauses=POINTS, **where)
-    summoning.send_summons(session, after_version=0, late_accepted=True, **where)
+    send_summons.send_summons(session, after_version=0, late_accepted=True, **where)
     return meeting, item
 
 
@@ -122,7 +123,9 @@ class Secretary:
     def list_problems(self):
         facts = cycle.load_minutes_facts(self.session, self.meeting)
         place = self.paragraph.place
-        return [each.code for each in freezing.list_freezing_problems(self.session, facts) if each.position == place]
+        return [
+            each.code for each in minutes_lock.list_freezing_problems(self.session, facts) if each.position == place
+        ]
 
     def lock(self):
         """Close and lock the minutes, and return the lines of the § in Word."""
@@ -326,7 +329,7 @@ def test_a_paragraph_attested_at_once_is_not_locked_while_it_goes_against_its_vo
     browser, address = secretary.browser, f"{DAY}/paragraf/{secretary.paragraph.number}/omedelbar"
     facts = cycle.load_minutes_facts(secretary.session, secretary.meeting)
 
-    problems = freezing.list_immediate_problems(secretary.session, facts, secretary.paragraph)
+    problems = minutes_lock.list_immediate_problems(secretary.session, facts, secretary.paragraph)
 
     assert [problem.code for problem in problems] == ["freeze.outcome_against"]
     assert problems[0].sentence in browser.get(address).words

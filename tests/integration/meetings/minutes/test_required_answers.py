@@ -8,7 +8,8 @@ from app.documents.confirmations.models import NoteConfirmation
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import queries
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.support.html_client import form_values
 from tests.support.paper import confirm_attendance, map_notes
@@ -31,7 +32,7 @@ class Secretary:
 
     def write(self, **texts):
         paragraph = self.facts.at(PLACE)
-        writing.save_paragraph(
+        paragraph_edits.save_paragraph(
             self.session,
             actor=None,
             meeting=self.meeting,
@@ -52,7 +53,7 @@ class Secretary:
     def lock(self):
         """Post the lock's form, and return whether the minutes are locked. Its button must agree."""
         has_button = bool(self.client.get(LOCK).tree.xpath("//*[@data-final-button]//button"))
-        self.client.post(LOCK, data={"version": freezing.compute_fingerprint(self.session, self.facts)})
+        self.client.post(LOCK, data={"version": minutes_lock.compute_fingerprint(self.session, self.facts)})
         self.session.expire_all()
         assert has_button == (self.meeting.state is MeetingState.FROZEN)
         return has_button
@@ -160,7 +161,7 @@ def test_each_typed_uppdrag_is_replaced_by_the_one_that_is_entered(after_roll, d
 def test_a_paragraph_that_is_locked_by_itself_waits_for_the_same_answers(secretary, db_session):
     secretary.write(clauses=["uppdra åt chefen att teckna avtal"])
     paragraph_id = secretary.facts.at(PLACE).id
-    row = freezing.declare_immediate(db_session, actor=None, meeting=secretary.meeting, paragraph_id=paragraph_id)
+    row = minutes_lock.declare_immediate(db_session, actor=None, meeting=secretary.meeting, paragraph_id=paragraph_id)
     page = f"{DAY}/paragraf/{row.number}/omedelbar"
 
     statuses = []

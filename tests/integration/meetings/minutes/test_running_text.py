@@ -11,17 +11,18 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.documents.word import parse_prose
 from app.documents.word.prose import parse_table
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda, restoring, waiting
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.documents import build_minutes_context
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.queries.frozen import list_versions
-from app.meetings.minutes.services import outcomes, writing
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.queries.frozen_versions import list_versions
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.integration.meetings.minutes.exchange_help import reset_database
 from tests.support import releases
@@ -52,7 +53,7 @@ def get_background(held_meeting, heading="Förlängning"):
 
 def save_text(held_meeting, background=None, clauses=(), notes=None):
     paragraph = held_meeting.about("Förlängning")
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         held_meeting.session,
         actor=held_meeting.actor,
         meeting=held_meeting.meeting,
@@ -115,13 +116,17 @@ def test_tabled_text_keeps_its_formatting_at_the_next_meeting(held_meeting, befo
         place="Norrsele",
     )
     [matter] = held_meeting.session.scalars(select(WaitingMatter))
-    item = waiting.take_up_matter(
+    item = waiting_matters.take_up_matter(
         held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, waiting_id=matter.id
     )
-    copy = waiting.copy_item(held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id)
+    copy = waiting_matters.copy_item(
+        held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id
+    )
     agenda.remove_item(held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, item_id=item.id)
     [entry] = item_queries.list_removal_entries(held_meeting.session, next_meeting.id)
-    restoring.restore_removed(held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, entry_id=entry.id)
+    restore_item.restore_removed(
+        held_meeting.session, actor=held_meeting.actor, meeting=next_meeting, entry_id=entry.id
+    )
 
     rows = [
         row for row in item_queries.load_agenda(held_meeting.session, next_meeting.id) if row.background == LEGACY_TEXT
@@ -212,10 +217,10 @@ def test_blocks_follow_an_item_that_is_copied_or_put_back(db_session, world):
     meeting, actor = cycle.create_summoned_meeting(db_session, world), cycle.office(world)
     at = {"actor": actor, "meeting": meeting}
     item = agenda.add_item(db_session, **at, heading="Lokal", background=RICH_TEXT)
-    waiting.copy_item(db_session, **at, item_id=item.id)
+    waiting_matters.copy_item(db_session, **at, item_id=item.id)
     agenda.remove_item(db_session, **at, item_id=item.id)
     [entry] = item_queries.list_removal_entries(db_session, meeting.id)
-    restoring.restore_removed(db_session, **at, entry_id=entry.id)
+    restore_item.restore_removed(db_session, **at, entry_id=entry.id)
 
     rows = item_queries.load_agenda(db_session, meeting.id)
     assert [row.blocks for row in rows if row.heading == "Lokal"] == [BLOCKS, BLOCKS]

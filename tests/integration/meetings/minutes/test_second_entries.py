@@ -7,14 +7,19 @@ from sqlalchemy import select
 
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.services import planning, summoning
-from app.meetings.minutes.domain.freezing import filter_blocking, format_signed_spans, list_signers
-from app.meetings.minutes.domain.immediate import list_paragraph_signers
-from app.meetings.minutes.domain.movements import is_attending
-from app.meetings.minutes.domain.presence import has_recusal, list_movements
+from app.meetings.agenda.services.meeting import planning
+from app.meetings.agenda.services.summons import send_summons
+from app.meetings.minutes.domain.attendance.arrivals import is_attending
+from app.meetings.minutes.domain.attendance.presence import has_recusal, list_movements
+from app.meetings.minutes.domain.locking.freeze_checks import filter_blocking, format_signed_spans, list_signers
 from app.meetings.minutes.domain.sentences import presence_sentences
+from app.meetings.minutes.domain.signatures.immediate_attestation import list_paragraph_signers
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome, SignerRole
-from app.meetings.minutes.services import adjourning, changes, freezing, outcomes, redating, writing
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.lifecycle import adjournment_days, date_correction
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.factories.minutes import add_change
@@ -65,7 +70,7 @@ def test_somebody_can_leave_and_come_back_twice(opened):
 def test_a_move_changes_nobodys_presence(opened, kind, number, step):
     add_change(opened, "karin", kind, 62)
     before = collect_ids(opened, is_attending)
-    act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(number), step=step)
+    act(opened, paragraph_edits.move_paragraph, paragraph_id=opened.paragraph(number), step=step)
     assert collect_ids(opened, is_attending) == before
 
 
@@ -75,7 +80,7 @@ def test_a_move_changes_nobodys_presence(opened, kind, number, step):
 def test_a_paragraph_is_not_moved_past_an_arrival_or_a_departure(opened, kind, number, step):
     add_change(opened, "karin", kind, 62)
     with pytest.raises(DomainError, match=r"minutes\.breaks_attendance"):
-        act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(number), step=step)
+        act(opened, paragraph_edits.move_paragraph, paragraph_id=opened.paragraph(number), step=step)
 
 
 def test_both_pages_tell_where_a_second_arrival_leaves_the_person(office, opened):
@@ -90,32 +95,38 @@ def test_both_pages_tell_where_a_second_arrival_leaves_the_person(office, opened
 def test_a_recusal_keeps_its_own_paragraphs(opened):
     first, last = opened.paragraph(61), opened.paragraph(62)
     span = {"from_paragraph_id": first, "to_paragraph_id": last}
-    act(opened, changes.recuse, attendance_id=opened.attendee("karin"), ground="Egen sak", **span)
+    act(opened, presence_changes.recuse, attendance_id=opened.attendee("karin"), ground="Egen sak", **span)
 
-    act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(63), step=-1)
+    act(opened, paragraph_edits.move_paragraph, paragraph_id=opened.paragraph(63), step=-1)
     assert collect_ids(opened, has_recusal) == {first, last}
     assert [each.ground for each in opened.facts.attendee(opened.attendee("karin")).changes] == ["Egen sak"] * 2
 
 
 def test_an_inserted_paragraph_gets_no_recusal(opened):
     first, last = opened.paragraph(61), opened.paragraph(62)
-    act(opened, changes.recuse, attendance_id=opened.attendee("karin"), from_paragraph_id=first, to_paragraph_id=last)
-    act(opened, writing.add_paragraph, heading="Ny lokal", after_id=first)
+    act(
+        opened,
+        presence_changes.recuse,
+        attendance_id=opened.attendee("karin"),
+        from_paragraph_id=first,
+        to_paragraph_id=last,
+    )
+    act(opened, paragraph_edits.add_paragraph, heading="Ny lokal", after_id=first)
     assert collect_ids(opened, has_recusal) == {first, last}
 
 
 def test_a_paragraph_within_a_recusal_is_not_removed(opened):
     """It would be restored without the recusal."""
     span = {"from_paragraph_id": opened.paragraph(62), "to_paragraph_id": opened.paragraph(64)}
-    act(opened, changes.recuse, attendance_id=opened.attendee("karin"), **span)
+    act(opened, presence_changes.recuse, attendance_id=opened.attendee("karin"), **span)
     with pytest.raises(DomainError, match=r"minutes\.used_in_attendance"):
-        act(opened, writing.remove_paragraph, paragraph_id=opened.paragraph(63))
+        act(opened, paragraph_edits.remove_paragraph, paragraph_id=opened.paragraph(63))
 
 
 def test_a_move_that_would_change_the_presence_at_another_paragraph_is_refused(opened):
     add_change(opened, "karin", ARRIVED, 62, partly=True)
     with pytest.raises(DomainError, match=r"minutes\.breaks_attendance"):
-        act(opened, writing.move_paragraph, paragraph_id=opened.paragraph(62), step=1)
+        act(opened, paragraph_edits.move_paragraph, paragraph_id=opened.paragraph(62), step=1)
 
 
 def test_a_divided_paragraph_keeps_its_attendance_in_both_parts(opened):
@@ -123,9 +134,13 @@ def test_a_divided_paragraph_keeps_its_attendance_in_both_parts(opened):
     add_change(opened, "karin", ARRIVED, 61)
     add_change(opened, "karin", LEFT, 61)
     act(
-        opened, changes.recuse, attendance_id=opened.attendee("karin"), from_paragraph_id=shared, to_paragraph_id=shared
+        opened,
+        presence_changes.recuse,
+        attendance_id=opened.attendee("karin"),
+        from_paragraph_id=shared,
+        to_paragraph_id=shared,
     )
-    part = act(opened, writing.add_paragraph, heading="Team Norr", after_id=shared, divided_id=shared)
+    part = act(opened, paragraph_edits.add_paragraph, heading="Team Norr", after_id=shared, divided_id=shared)
     assert collect_ids(opened, has_recusal) == collect_ids(opened, is_attending) == {shared, part.id}
 
 
@@ -133,8 +148,15 @@ def test_a_divided_paragraph_keeps_its_attendance_in_both_parts(opened):
 def test_a_move_keeps_the_day_of_the_other_paragraphs(opened, step, place):
     days = {"starts_on": date(2016, 11, 18), "resumes_on": date(2016, 11, 25)}
     first_id = opened.paragraph(62)
-    act(opened, adjourning.adjourn_to_day, first_paragraph_id=first_id, starts_at=time(12), resumes_at=time(9), **days)
-    act(opened, writing.move_paragraph, paragraph_id=first_id, step=step)
+    act(
+        opened,
+        adjournment_days.adjourn_to_day,
+        first_paragraph_id=first_id,
+        starts_at=time(12),
+        resumes_at=time(9),
+        **days,
+    )
+    act(opened, paragraph_edits.move_paragraph, paragraph_id=first_id, step=step)
     assert [day_break.place for day_break in opened.facts.day_breaks] == [place]
 
 
@@ -143,10 +165,10 @@ def test_a_recused_attester_gets_a_second_one_for_that_paragraph_alone(held_meet
     [elected] = before.attesters
     second = next(person for person in before.table.servers(paragraph.place) if not (person.attests or person.chairs))
     span = {"from_paragraph_id": paragraph.id, "to_paragraph_id": paragraph.id}
-    act(held_meeting, changes.recuse, attendance_id=elected.id, **span)
+    act(held_meeting, presence_changes.recuse, attendance_id=elected.id, **span)
     assert "freeze.nobody_to_attest" in list_codes(held_meeting)
 
-    act(held_meeting, changes.add_change, attendance_id=second.id, kind=ChangeKind.ATTESTING, **span)
+    act(held_meeting, presence_changes.add_change, attendance_id=second.id, kind=ChangeKind.ATTESTING, **span)
 
     facts = held_meeting.facts
     others = facts.spans(place for place in facts.table.every if place != paragraph.place)
@@ -156,12 +178,12 @@ def test_a_recused_attester_gets_a_second_one_for_that_paragraph_alone(held_meet
     assert list_paragraph_signers(facts, paragraph.place)[-1].name == second.name
     assert f"{second.name} utses att justera {paragraph.label}." in presence_sentences(facts, paragraph.place)
     assert [each.clauses for each in facts.paragraphs] == [each.clauses for each in before.paragraphs]
-    assert filter_blocking(freezing.list_freezing_problems(held_meeting.session, facts)) == []
-    assert second.name in [signer.name for signer in act(held_meeting, freezing.freeze_minutes).signers]
+    assert filter_blocking(minutes_lock.list_freezing_problems(held_meeting.session, facts)) == []
+    assert second.name in [signer.name for signer in act(held_meeting, minutes_lock.freeze_minutes).signers]
 
 
 def list_codes(held_meeting):
-    return [problem.code for problem in freezing.list_freezing_problems(held_meeting.session, held_meeting.facts)]
+    return [problem.code for problem in minutes_lock.list_freezing_problems(held_meeting.session, held_meeting.facts)]
 
 
 @pytest.fixture
@@ -192,7 +214,7 @@ def test_a_tabled_matter_follows_its_meeting_before_and_after_the_signing(db_ses
 
 
 def test_the_lock_asks_about_a_matter_tabled_to_a_cancelled_meeting(db_session, held_meeting, later):
-    summoning.cancel_meeting(db_session, actor=held_meeting.actor, meeting=later, reason="Storm.")
+    send_summons.cancel_meeting(db_session, actor=held_meeting.actor, meeting=later, reason="Storm.")
     assert "freeze.tabled_to_moved" in list_codes(held_meeting)
 
 
@@ -201,4 +223,4 @@ def test_the_day_is_not_corrected_to_one_before_the_summons(db_session, world):
     make.send_summons(db_session, world, meeting)
     cycle.open_with_duties(db_session, world, meeting)
     with pytest.raises(DomainError, match=r"meeting\.before_summons"):
-        redating.correct_day(db_session, actor=None, meeting=meeting, held_on=date(2016, 10, 3))
+        date_correction.correct_day(db_session, actor=None, meeting=meeting, held_on=date(2016, 10, 3))

@@ -11,7 +11,7 @@ from app.documents.kinds import KALLELSE, PROTOKOLLSUTDRAG
 from app.meetings.agenda.documents import build_summons_context
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes import queries
-from app.meetings.minutes.services import attestation
+from app.meetings.minutes.services.signatures import attestation
 from tests.factories import cycle
 
 GROUND = "39 kap. 2 § OSL"

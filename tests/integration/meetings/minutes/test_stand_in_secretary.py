@@ -6,9 +6,9 @@ import pytest
 
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
-from app.meetings.minutes.services import attendance, changes
-from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.services.attendance import presence_changes, roll_call
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
+from app.meetings.minutes.services.signatures.officers import set_duties
 from tests.factories import cycle
 from tests.factories.people import create_login, create_person
 
@@ -29,7 +29,7 @@ def meeting(db_session, world):
 
 @pytest.fixture
 def row(db_session, world, meeting, stand_in):
-    return attendance.add_person(
+    return roll_call.add_person(
         db_session, actor=cycle.office(world), meeting=meeting, capacity=Capacity.OFFICIAL, person_id=stand_in.person_id
     )
 
@@ -59,7 +59,7 @@ def test_stand_in_secretary_gets_a_task_and_can_edit_the_minutes(db_session, wor
 def test_a_secretary_of_some_paragraphs_writes_too_and_no_other_meeting(
     db_session, world, meeting, row, stand_in, as_user
 ):
-    changes.add_change(
+    presence_changes.add_change(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,

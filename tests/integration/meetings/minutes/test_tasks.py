@@ -3,7 +3,7 @@
 from datetime import date
 
 from app.kernel.core.actor import Role
-from app.meetings.minutes.routes.panel import list_minutes_tasks
+from app.meetings.minutes.routes.panels_and_tasks import list_minutes_tasks
 from tests.factories import cycle
 
 

@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.freezing import list_signers
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.locking.freeze_checks import list_signers
+from app.meetings.minutes.domain.locking.text_checks import list_leftovers, list_unrecorded_events
 from app.meetings.minutes.domain.terms import ChangeKind, SignerRole
-from app.meetings.minutes.domain.typed_text import list_leftovers, list_unrecorded_events
 from app.meetings.minutes.services import access
-from tests.integration.meetings.minutes.test_lock_notes import LOCK, press
-from tests.integration.meetings.minutes.test_page import BUDGET_PLACE, WRITE, mark_presence, pair
-from tests.integration.meetings.minutes.test_presence_ticks import recuse, tick
+from tests.integration.meetings.minutes.test_arrivals import recuse, tick
+from tests.integration.meetings.minutes.test_editor_page import BUDGET_PLACE, WRITE, mark_presence, pair
+from tests.integration.meetings.minutes.test_margin_notes import LOCK, press
 from tests.support.paper import map_notes
 
 __all__ = ["pair"]

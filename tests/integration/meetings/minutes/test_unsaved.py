@@ -4,7 +4,8 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 
 DAY = "/sammantraden/2016-11-18"
@@ -31,7 +32,7 @@ def test_unsaved_text_needs_confirmation_before_freezing(db_session, world, draf
     assert "har skrivit text som inte är sparad" in page.words
     assert UNSAVED_TEXT in page.words
     with pytest.raises(DomainError, match=r"freeze\.unsaved"):
-        freezing.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
+        minutes_lock.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
     fields = {"version": page.value("version")}
     refused = office.post(f"{DAY}/las", data=fields)
     assert (refused.status_code, "Fråga först" in refused.words) == (422, True)
@@ -67,7 +68,7 @@ def test_meeting_mode_also_keeps_unsaved_text(db_session, world, drafted_meeting
 def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(db_session, world, drafted_meeting, as_user):
     office = as_user(world.director)
     page = office.get(f"{DAY}/protokoll/skriv?oppen=2")
-    freezing.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
+    minutes_lock.freeze_minutes(db_session, actor=None, meeting=drafted_meeting)
 
     late = office.post(f"{DAY}/protokoll/skriv/2", data={**page.form(), "background": UNSAVED_TEXT})
 
@@ -82,9 +83,9 @@ def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(db_sessio
 def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(db_session, world, drafted_meeting):
     actor = cycle.office(world)
     for paragraph, text in zip(queries.list_paragraphs(db_session, drafted_meeting.id), ("A", " ", "B"), strict=False):
-        writing.store_unsaved_text(db_session, actor=actor, paragraph_id=paragraph.id, text=text)
+        paragraph_edits.store_unsaved_text(db_session, actor=actor, paragraph_id=paragraph.id, text=text)
     _, second = queries.list_unsaved_texts(db_session, drafted_meeting.id)
 
-    writing.dismiss_unsaved_text(db_session, actor=actor, meeting=drafted_meeting, unsaved_id=second.id)
+    paragraph_edits.dismiss_unsaved_text(db_session, actor=actor, meeting=drafted_meeting, unsaved_id=second.id)
 
     assert [unsaved.text for unsaved in queries.list_unsaved_texts(db_session, drafted_meeting.id)] == ["A"]

@@ -14,13 +14,14 @@ from app.decisions.matters.services import audit
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ReplyAnswer
-from app.meetings.agenda.services import replying
+from app.meetings.agenda.services.summons import replies
 from app.meetings.minutes.domain.sentences import presence_sentences
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
-from app.meetings.minutes.services import attendance, changes, freezing
-from app.meetings.minutes.services.attendance import RosterMark
-from app.meetings.minutes.services.elections import record_office_election
-from app.meetings.minutes.services.roster import sync_roster_with_seats
+from app.meetings.minutes.services.attendance import presence_changes, roll_call
+from app.meetings.minutes.services.attendance.roll_call import RosterMark
+from app.meetings.minutes.services.attendance.roster import sync_roster_with_seats
+from app.meetings.minutes.services.decision.chair_election import record_office_election
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, immediately
 
 
@@ -34,14 +35,15 @@ def meeting(db_session, world):
 
 def mark(session, meeting, user, *, present):
     (row,) = (row for row in cycle.load_minutes_facts(session, meeting).attendees if row.person_id == user.person_id)
-    attendance.mark_presence(session, actor=None, meeting=meeting, marks=[RosterMark(row.id, present=present)])
+    roll_call.mark_presence(session, actor=None, meeting=meeting, marks=[RosterMark(row.id, present=present)])
     session.flush()
     return cycle.load_minutes_facts(session, meeting)
 
 
 def list_codes(session, meeting):
     return {
-        problem.code for problem in freezing.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))
+        problem.code
+        for problem in minutes_lock.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))
     }
 
 
@@ -73,7 +75,7 @@ def test_rule_sub_a_substitute_who_has_accepted_serves_from_the_opening(db_sessi
     )
     meeting = cycle.create_summoned_meeting(db_session, world)
     person_id = world.board_users[9].person_id
-    reply = replying.give_answer(
+    reply = replies.give_answer(
         db_session, actor=None, meeting=meeting, person_id=person_id, answer=ReplyAnswer.ATTENDS
     )
     assert reply.serves_vacancy
@@ -111,7 +113,7 @@ def change_seat(session, user, **days):
 @pytest.mark.parametrize("days", [{"valid_to": date(2016, 10, 31)}, {"valid_from": date(2018, 1, 1)}])
 def test_rule_f13_the_lock_stops_when_the_quorum_rests_on_somebody_without_a_seat(db_session, world, meeting, days):
     change_seat(db_session, world.vice_chair, **days)
-    problems = freezing.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
+    problems = minutes_lock.list_freezing_problems(db_session, cycle.load_minutes_facts(db_session, meeting))
     (problem,) = (each for each in problems if each.code == "freeze.unseated_quorum")
     assert "Detsamma gäller § " in problem.sentence
 
@@ -160,11 +162,11 @@ def test_rule_sub_the_roll_call_fills_and_frees_the_vacant_seat(db_session, worl
     substitute = facts.by_person(world.board_users[8].person_id)
     about = {"actor": None, "meeting": meeting, "attendance_id": substitute.id}
 
-    attendance.record_roll_call(db_session, present=True, **about)
+    roll_call.record_roll_call(db_session, present=True, **about)
     assert cycle.load_minutes_facts(db_session, meeting).table.quorum(1).serving == 4
 
-    changes.add_change(db_session, kind=ChangeKind.ABSENT, from_paragraph_id=facts.at(3).id, **about)
-    attendance.record_roll_call(db_session, present=False, **about)
+    presence_changes.add_change(db_session, kind=ChangeKind.ABSENT, from_paragraph_id=facts.at(3).id, **about)
+    roll_call.record_roll_call(db_session, present=False, **about)
 
     facts = cycle.load_minutes_facts(db_session, meeting)
     assert facts.table.quorum(1).serving == 3
@@ -182,8 +184,8 @@ def test_an_updated_roster_keeps_the_role_that_the_elected_came_with(held_meetin
     elected = world.board_users[3]
     attendance_id = held_meeting.facts.by_person(elected.person_id).id
     held_meeting.do(record_office_election, "Förstudie", attendance_id=attendance_id, office=Office.VICE_CHAIR)
-    held_meeting.do(freezing.declare_immediate, "Förstudie")
-    held_meeting.do(freezing.freeze_immediate, "Förstudie")
+    held_meeting.do(minutes_lock.declare_immediate, "Förstudie")
+    held_meeting.do(minutes_lock.freeze_immediate, "Förstudie")
     change_seat(db_session, elected, role=Role.VICE_CHAIR)
 
     sync_roster_with_seats(db_session, actor=None, meeting=held_meeting.meeting)

@@ -10,10 +10,11 @@ from sqlalchemy.orm import Session
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
 from app.meetings.minutes.domain.facts import ActKind, BallotFacts, CandidateFacts, StatementFacts
-from app.meetings.minutes.domain.options import POINT_OF_ORDER
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority, StatementKind
+from app.meetings.minutes.domain.voting.question_wording import POINT_OF_ORDER
 from app.meetings.minutes.models import Ballot, Candidate, Paragraph, Statement, Vote
-from app.meetings.minutes.services import deliberating, freezing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.voting import deliberation
 from tests.factories.minutes import SeedMeeting, add_change, seed_minutes_closed
 from tests.integration.meetings.minutes.deliberating_help import (
     ABSTAINS,
@@ -40,7 +41,7 @@ ON_ORDER = {
 
 def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMeeting) -> None:
     row = save_ballot(opened, {"ingrid": YES})
-    call_for_paragraph(opened, deliberating.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id)
+    call_for_paragraph(opened, deliberation.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id)
     assert get_deliberation(opened).ballots == ()
     assert opened.session.scalar(select(func.count()).select_from(Vote)) == 0
     paragraph = opened.session.get_one(Paragraph, opened.paragraph(PARAGRAPH_NUMBER))
@@ -127,7 +128,7 @@ def test_ballot_without_options_is_refused(opened: SeedMeeting) -> None:
 def test_rule_k10_votes_from_another_meeting_are_refused(opened: SeedMeeting) -> None:
     fact = BallotFacts(0, votes=((99999, YES),), **SIDES)
     with pytest.raises(DomainError, match=r"ballot\.not_serving"):
-        call_for_paragraph(opened, deliberating.save_ballot, ballot=fact)
+        call_for_paragraph(opened, deliberation.save_ballot, ballot=fact)
 
 
 def test_rule_k12_recused_member_cannot_vote(opened: SeedMeeting) -> None:
@@ -173,7 +174,7 @@ def test_a_secret_ballot_keeps_its_counts_and_an_open_one_its_votes(opened: Seed
 def test_rule_k1_non_participant_can_neither_vote_nor_dissent(opened: SeedMeeting) -> None:
     def mark(*keys: str) -> None:
         ids = [opened.attendee(key) for key in keys]
-        call_for_paragraph(opened, deliberating.set_not_taking_part, attendance_ids=ids)
+        call_for_paragraph(opened, deliberation.set_not_taking_part, attendance_ids=ids)
 
     mark("karin", "goran")
     mark("karin", "goran")
@@ -201,8 +202,8 @@ def test_the_frozen_minutes_and_an_extract_say_how_it_was_decided(db_session: Se
     number = seed_meeting.facts.at(6).number
     everybody = tuple((key, YES) for key in serving)
     fact = BallotFacts(0, votes=everybody, **SIDES)
-    call_for_paragraph(seed_meeting, deliberating.save_ballot, number, ballot=fact)
-    version = freezing.freeze_minutes(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
+    call_for_paragraph(seed_meeting, deliberation.save_ballot, number, ballot=fact)
+    version = minutes_lock.freeze_minutes(db_session, actor=seed_meeting.actor, meeting=seed_meeting.meeting)
     frozen = version.file_version.data or {}  # what the document and every extract are made from
     (paragraph_data,) = [row for row in frozen["paragrafer"] if row["tal"] == number]
     (ballot_data,) = paragraph_data["omrostningar"]
@@ -242,7 +243,7 @@ def test_database_refuses_invalid_candidates_and_empty_statements(opened: SeedMe
     candidates = (CandidateFacts("Bo Ek", 1),)
     election = save_ballot(opened, {}, kind=BallotKind.ELECTION, candidates=candidates)
     fact = StatementFacts(0, StatementKind.NOTE, "Till protokollet.")
-    call_for_paragraph(opened, deliberating.save_statement, statement=fact)
+    call_for_paragraph(opened, deliberation.save_statement, statement=fact)
     session = opened.session
     for statement in (
         insert(Candidate).values(ballot_id=election.id, position=2, name="", votes=1),

@@ -6,11 +6,11 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.meetings.agenda.queries.sent import format_time_and_place
-from app.meetings.minutes.domain.freezing import freezing_problems
+from app.meetings.agenda.queries.summons.sent_papers import format_time_and_place
+from app.meetings.minutes.domain.locking.freeze_checks import freezing_problems
 from app.meetings.minutes.domain.sentences import list_remote_attendees, presence_sentences
 from app.meetings.minutes.domain.terms import FixLocation, Mode
-from app.meetings.minutes.services import attendance, remote
+from app.meetings.minutes.services.attendance import remote_attendance, roll_call
 from tests.factories import cycle
 
 DAY = "/sammantraden/2016-11-18"
@@ -43,7 +43,7 @@ def test_rule_f16_the_choice_in_the_plan_reaches_the_summons_and_the_minutes(db_
     cycle.hold(db_session, world, meeting)
     assert "freeze.distance_basis" in list_codes(db_session, meeting)
 
-    attendance.set_distance(db_session, actor=None, meeting=meeting, basis=BASIS)
+    roll_call.set_distance(db_session, actor=None, meeting=meeting, basis=BASIS)
     assert list_sentences(db_session, meeting) == ["Alla deltar på distans med ljud och bild.", SUPPORT]
 
 
@@ -69,10 +69,10 @@ def test_rule_f16_sound_only_is_still_named_and_the_choice_can_be_taken_back(db_
     meeting = cycle.create_closed_meeting(db_session, world)
     arguments = {"actor": None, "meeting": meeting, "basis": BASIS}
     first, *others = cycle.load_minutes_facts(db_session, meeting).attendees
-    by_phone = attendance.ModeMark(first.id, Mode.AUDIO, "strömavbrott")
-    marks = [by_phone, *(attendance.ModeMark(person.id, Mode.VIDEO) for person in others)]
+    by_phone = roll_call.ModeMark(first.id, Mode.AUDIO, "strömavbrott")
+    marks = [by_phone, *(roll_call.ModeMark(person.id, Mode.VIDEO) for person in others)]
 
-    remote.save_distance(db_session, **arguments, is_remote=True, marks=[by_phone])
+    remote_attendance.save_distance(db_session, **arguments, is_remote=True, marks=[by_phone])
 
     assert list_sentences(db_session, meeting) == [
         "Alla deltar på distans med ljud och bild, om inget annat anges.",
@@ -80,9 +80,11 @@ def test_rule_f16_sound_only_is_still_named_and_the_choice_can_be_taken_back(db_
         SUPPORT,
     ]
     with pytest.raises(DomainError, match=r"attendance\.all_are_remote"):
-        remote.save_distance(db_session, **arguments, is_remote=True, marks=[replace(by_phone, mode=Mode.IN_ROOM)])
+        remote_attendance.save_distance(
+            db_session, **arguments, is_remote=True, marks=[replace(by_phone, mode=Mode.IN_ROOM)]
+        )
 
-    remote.save_distance(db_session, **arguments, is_remote=False, marks=marks)
+    remote_attendance.save_distance(db_session, **arguments, is_remote=False, marks=marks)
 
     assert [p.id for p in list_remote_attendees(cycle.load_minutes_facts(db_session, meeting).table)] == [first.id]
 
@@ -104,18 +106,16 @@ def test_rule_f16_the_lock_asks_about_a_link_that_nobody_used(db_session, world,
 
 def test_rule_f16_nobody_is_put_in_the_room_of_a_remote_meeting(db_session, held_meeting):
     about = {"actor": None, "meeting": held_meeting.meeting}
-    remote.set_wholly_remote(db_session, is_remote=True, **about)
+    remote_attendance.set_wholly_remote(db_session, is_remote=True, **about)
     chair_id = held_meeting.facts.chair.id
 
     with pytest.raises(DomainError, match=r"attendance\.all_are_remote"):
-        attendance.edit_person(
-            db_session, attendance_id=chair_id, title="", organisation="", mode=Mode.IN_ROOM, **about
-        )
+        roll_call.edit_person(db_session, attendance_id=chair_id, title="", organisation="", mode=Mode.IN_ROOM, **about)
 
 
 def test_that_nobody_used_the_link_is_logged_once(db_session, held_meeting):
     for _ in range(2):
-        remote.confirm_nobody_remote(db_session, actor=None, meeting=held_meeting.meeting)
+        remote_attendance.confirm_nobody_remote(db_session, actor=None, meeting=held_meeting.meeting)
 
     logged = [entry.sentence for entry in audit_log.list_entries(db_session, held_meeting.meeting)]
     assert logged.count("angav att ingen deltog på distans") == 1

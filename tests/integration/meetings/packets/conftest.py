@@ -4,10 +4,10 @@ from io import BytesIO
 
 import pytest
 
-from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services import annexes
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.services.annexes import annex_files
 from tests.factories import meetings as make
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 
 @pytest.fixture
@@ -21,7 +21,7 @@ def add(db_session, director, meeting):
     """``add("Ansökan.pdf", content)`` puts an annex on the first item."""
 
     def add_annex(filename: str, content: bytes = b"") -> None:
-        annexes.add_annex(
+        annex_files.add_annex(
             db_session,
             actor=director,
             meeting=meeting,

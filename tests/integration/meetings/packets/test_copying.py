@@ -8,8 +8,9 @@ from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE
-from app.meetings.agenda.services import agenda, annexes
-from app.meetings.packets.services import making
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
+from app.meetings.packets.services import build_job
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -23,17 +24,17 @@ def test_an_office_file_becomes_pdf_once_unless_its_meeting_is_long_past(db_sess
         ("underlag.docx", files.read_disk_template(KALLELSE)),
         ("rapport.pdf", one_page_pdf("Rapport")),
     ):
-        annexes.add_annex(
+        annex_files.add_annex(
             db_session, actor=make.director(world), meeting=meeting, item_id=item.id, filename=name, content=content
         )
     db_session.commit()
     clock.stop("2017-03-27T12:00")
-    making.convert_next_annex()
+    build_job.convert_next_annex()
     assert count_pdf_copies(db_session) == 0, "its links have expired"
 
     clock.stop("2017-03-26T12:00")
     for _ in range(2):
-        making.convert_next_annex()
+        build_job.convert_next_annex()
         assert count_pdf_copies(db_session) == 1
 
 
@@ -47,14 +48,14 @@ def test_failed_pdf_conversion_is_logged_once(db_session, clock, monkeypatch, ca
     world = create_world(db_session)
     meeting = make.create_meeting(db_session, world)
     file = {"filename": "underlag.docx", "content": files.read_disk_template(KALLELSE)}
-    annexes.add_annex(db_session, actor=make.director(world), meeting=meeting, item_id=None, **file)
+    annex_files.add_annex(db_session, actor=make.director(world), meeting=meeting, item_id=None, **file)
     make.send_summons(db_session, world, meeting)
     db_session.commit()
     monkeypatch.setitem(current_app.extensions, "state", {})
     monkeypatch.setenv("PATH", "")  # a machine without LibreOffice
 
     for _ in range(2):
-        making.convert_next_annex()
+        build_job.convert_next_annex()
 
     assert count_pdf_copies(db_session) == 0
     assert caplog.text.count("En bilaga kan inte visas") == 1

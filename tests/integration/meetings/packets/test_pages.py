@@ -7,10 +7,10 @@ import pytest
 
 from app.kernel.core.actor import Role
 from app.kernel.core.state_machine import JobState
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.meetings.packets import queries, services
 from app.meetings.packets.models import Packet
-from app.meetings.packets.services.making import build_next_packet
+from app.meetings.packets.services.build_job import build_next_packet
 from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"

@@ -13,9 +13,9 @@ from app.kernel.core.state_machine import JobState
 from app.kernel.database.storage import get_storage
 from app.meetings.packets import services
 from tests.integration.meetings.packets.conftest import build_word_file
-from tests.integration.meetings.packets.test_making import list_page_texts, run_packet_job
+from tests.integration.meetings.packets.test_build_job import list_page_texts, run_packet_job
 from tests.support import printing
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 pytestmark = [pytest.mark.libreoffice, pytest.mark.poppler, pytest.mark.slow]
 

@@ -9,9 +9,9 @@ from app.kernel.core.errors import EditConflict
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.services import agenda
-from app.meetings.minutes.services import session
+from app.meetings.agenda.queries.items import agenda as item_queries
+from app.meetings.agenda.services.items import agenda
+from app.meetings.minutes.services.lifecycle import open_and_close
 from app.meetings.reader import queries, services
 from app.meetings.reader.models import PrivateNote
 from tests.factories import meetings as make
@@ -74,7 +74,7 @@ def test_note_is_neither_logged_nor_exported(member, db_session, world, meeting,
     before = len(db_session.scalars(select(AuditEntry)).all())
     autosave_note(member, note_url, "Hemlig tanke om jäv")
     assert len(db_session.scalars(select(AuditEntry)).all()) == before
-    session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
+    open_and_close.open_meeting(db_session, actor=make.director(world), meeting=meeting)
 
     assert b"Hemlig tanke" not in export_meeting(db_session, meeting.held_on)
 

@@ -11,7 +11,8 @@ from app.documents.files.models import PdfCopy
 from app.documents.kinds import KALLELSE
 from app.documents.pdf import page_images
 from app.kernel.database.storage import get_storage
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from tests.factories import meetings as make
 
 PAGE = "/sammantraden/2017-02-24/las-handlingar"
@@ -23,7 +24,7 @@ def annex(db_session, world, meeting):
 
     def add_and_send(filename, content):
         item = agenda.add_item(db_session, actor=None, meeting=meeting, heading="Rapporten")
-        added = annexes.add_annex(
+        added = annex_files.add_annex(
             db_session, actor=make.director(world), meeting=meeting, item_id=item.id, filename=filename, content=content
         )
         make.send_summons(db_session, world, meeting)

@@ -12,9 +12,11 @@ from app.kernel.core.actor import Role
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemDetails, ItemKind
-from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.services import annexes, summoning
-from app.meetings.agenda.services.agenda import add_item, remove_item
+from app.meetings.agenda.queries.items import agenda
+from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items.agenda import add_item, remove_item
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"
@@ -28,7 +30,7 @@ def add(db_session, director, meeting):
     """``add("namn.txt", innehåll)`` puts an annex on the first item."""
 
     def add_annex(filename, content, **values):
-        return annexes.add_annex(
+        return annex_files.add_annex(
             db_session,
             actor=director,
             meeting=meeting,
@@ -180,7 +182,7 @@ class TestChangeMarks:
     def test_reading_the_papers_counts_as_opening_the_summons(self, member, db_session, world, meeting):
         sent = agenda_queries.find_last_summons_with_document(db_session, meeting.id)
         person_id = world.board_users[2].person_id
-        get_opened_at = partial(sending.find_opened_at, db_session, person_id=person_id)
+        get_opened_at = partial(deliveries.find_opened_at, db_session, person_id=person_id)
         assert get_opened_at(summons_id=sent.id) is None
         member.get(PAGE)
         assert get_opened_at(summons_id=sent.id)
@@ -280,7 +282,7 @@ class TestWithoutNetwork:
         clock.stop("2017-02-25T08:00")
         assert "data-worker" not in as_user(world.chair).get(PAGE).text
         clock.stop("2017-02-20T08:00")
-        summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
+        send_summons.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom")
         page = as_user(world.chair).get(PAGE)
         assert "data-worker" not in page.text
         assert "X-Saved-Copy" not in page.headers
@@ -315,7 +317,7 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(as_user, db_sess
             clauses=[f"punkt {n}" for n in range(4)],
         )
         for n in range(4):
-            annexes.add_annex(
+            annex_files.add_annex(
                 db_session,
                 actor=director,
                 meeting=meeting,
@@ -325,7 +327,7 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(as_user, db_sess
             )
         brief = files.render_and_store(db_session, kind, load_sample(kind), actor=None, filename="Underlag.docx")
         papers = [("Underlag", brief.id, "")]
-        annexes.attach_stored_files(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
+        annex_files.attach_stored_files(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
     make.send_summons(db_session, world, meeting)
     assert len(record_statements()) <= STATEMENT_BUDGET_WITH_CHANGES
     member.post(PAGE)

@@ -10,7 +10,8 @@ from sqlalchemy import update
 from app.association.accounts.services import sessions
 from app.association.organisation.models import Seat
 from app.kernel.core import clock as time
-from app.meetings.agenda.services import annexes, summoning
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.summons import send_summons
 from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"
@@ -33,7 +34,7 @@ def end_seat(session, user):
 def test_the_copy_outlives_the_session_and_a_revised_summons(
     db_session, world, director, meeting, member, receipt, clock
 ):
-    annexes.remove_annex(db_session, actor=director, meeting=meeting, number=1)
+    annex_files.remove_annex(db_session, actor=director, meeting=meeting, number=1)
     make.send_summons(db_session, world, meeting)
     clock.stop("2017-02-24T23:00")
 
@@ -52,7 +53,7 @@ def test_the_copy_goes_with_the_access(db_session, world, director, meeting, mem
         "sessions closed": lambda: sessions.revoke_all_sessions(db_session, user.id),
         "account closed": lambda: setattr(user, "closed_at", time.now()),
         "seat ended": lambda: end_seat(db_session, user),
-        "cancelled": lambda: summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom"),
+        "cancelled": lambda: send_summons.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Sjukdom"),
     }[reason]()
 
     assert ask(client, receipt) == "nej"

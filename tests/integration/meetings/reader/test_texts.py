@@ -18,8 +18,9 @@ from app.documents.files.services.templates import load_sample
 from app.documents.kinds import BEREDNINGSUNDERLAG, KINDS
 from app.documents.pdf.page_images import PDFIUM_LOCK
 from app.kernel.http.admission import Admission
-from app.meetings.agenda.routes import annex_pages
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.routes.annexes import annex_pages
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.meetings.reader.routes import file_texts
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import files as erasing
@@ -27,11 +28,11 @@ from app.records.erasure.services import record_act
 from tests.factories import meetings as make
 from tests.factories import office_files
 from tests.integration.documents.kinds.test_reading_pages import PAGES
-from tests.integration.meetings.agenda.test_by_link import PROVISION, get_papers_link, set_papers_by_link
+from tests.integration.meetings.agenda.test_personal_links import PROVISION, get_papers_link, set_papers_by_link
 from tests.integration.site.search.test_files import run_worker
 from tests.support.page_lint import text_of
 from tests.unit.documents.file_text.test_uploads import TABLE, build_lease, save
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
@@ -56,7 +57,7 @@ def attach(db_session, place):
     def store_and_attach(kind, after=None, **changes):
         data = load_sample(kind) | changes
         file = files.render_and_store(db_session, kind, data, actor=None, filename="Underlag.docx", after=after)
-        annexes.attach_stored_files(db_session, papers=[(kind.title, file.id, "")], **place)
+        annex_files.attach_stored_files(db_session, papers=[(kind.title, file.id, "")], **place)
         return file
 
     return store_and_attach
@@ -96,7 +97,7 @@ def test_what_the_sent_file_does_not_print_is_not_shown(db_session, world, meeti
     next(paragraph for paragraph in document.paragraphs if WORD in paragraph.text).text = "Kansliets egen rad."
     names = {"kind": BEREDNINGSUNDERLAG.name, "title": "Underlag", "filename": "Underlag.docx", "media_type": DOCX}
     file = files.store(db_session, actor=None, content=save(document), data=data, **names)
-    annexes.attach_stored_files(db_session, papers=[("Underlag", file.id, "")], **place)
+    annex_files.attach_stored_files(db_session, papers=[("Underlag", file.id, "")], **place)
     make.send_summons(db_session, world, meeting)
 
     for page in (member.get(PAGE), member.get(f"{DAY}/bilaga/1/las")):
@@ -141,7 +142,7 @@ def test_data_that_cannot_be_shown_leaves_the_file(db_session, world, meeting, m
     names = {"kind": "rapport", "title": "Budget", "filename": "Budget.docx", "media_type": DOCX}
     content = files.read_disk_template(BEREDNINGSUNDERLAG)
     file = files.store(db_session, actor=None, content=content, data={"kapitel": 7}, **names)
-    annexes.attach_stored_files(db_session, papers=[("Budget", file.id, "")], **place)
+    annex_files.attach_stored_files(db_session, papers=[("Budget", file.id, "")], **place)
     make.send_summons(db_session, world, meeting)
 
     assert "Hämta bilaga 1" in text_of(list_papers(member.get(PAGE))[0])
@@ -157,10 +158,10 @@ def erase(session, _office, _place, file):
 
 def remove_as_secret(session, _office, place, _file):
     """The board reads a secret annex only while it is on the agenda."""
-    annex = annexes.agenda.get_annex(session, meeting_id=place["meeting"].id, number=1)
+    annex = annex_files.agenda.get_annex(session, meeting_id=place["meeting"].id, number=1)
     annex.secrecy = "26 kap. 1 § OSL"
     session.flush()
-    annexes.remove_annex(session, actor=place["actor"], meeting=place["meeting"], number=1)
+    annex_files.remove_annex(session, actor=place["actor"], meeting=place["meeting"], number=1)
 
 
 @pytest.mark.slow
@@ -172,7 +173,7 @@ def test_the_text_and_the_saved_copy_go_with_the_file(
     if is_own:
         file = attach(BEREDNINGSUNDERLAG, om=WORD)
     else:
-        file = annexes.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place).file_version
+        file = annex_files.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place).file_version
     content = files.read_content(file)
     make.send_summons(db_session, world, meeting)
     run_worker(db_session)
@@ -203,8 +204,8 @@ def test_a_blanked_passage_is_not_shown_from_the_cache(db_session, world, meetin
 
 
 def test_an_upload_says_where_its_text_comes_from(db_session, world, meeting, member, place):
-    annexes.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place)
-    annexes.add_annex(db_session, filename="Trasig.pdf", content=b"%PDF-1.7 trasig\n%%EOF\n", **place)
+    annex_files.add_annex(db_session, filename="Plan.pdf", content=build_pdf(WORD), **place)
+    annex_files.add_annex(db_session, filename="Trasig.pdf", content=b"%PDF-1.7 trasig\n%%EOF\n", **place)
     make.send_summons(db_session, world, meeting)
 
     whole, broken = map(text_of, list_papers(member.get(PAGE)))
@@ -216,7 +217,7 @@ def test_an_upload_says_where_its_text_comes_from(db_session, world, meeting, me
 def test_every_way_to_an_annex_gives_its_text_until_it_is_secret(
     db_session, world, director, meeting, place, attach, member, client, outbox
 ):
-    lease = annexes.add_annex(db_session, filename="Avtal.docx", content=build_lease(), **place)
+    lease = annex_files.add_annex(db_session, filename="Avtal.docx", content=build_lease(), **place)
     attach(BEREDNINGSUNDERLAG, om=WORD, rubrik="Ny kurs")
     set_papers_by_link(db_session, director, on=True)
     make.send_summons(db_session, world, meeting, release_reason="Granskat av kansliet")
@@ -256,7 +257,7 @@ def test_her_own_link_leads_a_member_who_is_logged_in_to_the_papers(
 
 
 def test_files_that_there_was_no_time_for_are_read_at_the_next_visit(db_session, place, office, monkeypatch):
-    annexes.add_annex(db_session, filename="Brev.txt", content=b"Lingonris till 121212-1212", **place)
+    annex_files.add_annex(db_session, filename="Brev.txt", content=b"Lingonris till 121212-1212", **place)
     with monkeypatch.context() as patch:
         patch.setattr(file_texts, "_SECONDS_PER_PAGE", -1)
         file_texts._read.cache_clear()
@@ -283,7 +284,7 @@ def parsed(monkeypatch):
 
 @pytest.mark.parametrize("path", [PAGE, f"{DAY}/bilaga/1/las"])
 def test_a_page_is_shown_before_a_long_annex_is_parsed(db_session, place, office, parsed, path):
-    annexes.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(*[f"{WORD} 121212-1212"] * 11), **place)
+    annex_files.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(*[f"{WORD} 121212-1212"] * 11), **place)
 
     first = office.get(path)
     [placeholder] = first.tree.xpath("//*[@data-pending-text]")
@@ -299,7 +300,7 @@ def test_a_page_is_shown_before_a_long_annex_is_parsed(db_session, place, office
 def test_members_who_ask_together_share_one_result_and_hold_up_no_other_page(
     app, db_session, place, office, parsed, path
 ):
-    annexes.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(path, *[WORD] * 39), **place)
+    annex_files.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(path, *[WORD] * 39), **place)
     office.get("/oversikt")
     queues, cookie = Admission(app), office.get_cookie(app.config["SESSION_COOKIE_NAME"])
     drawn_before = annex_pages._render_page_image.cache_info().currsize
@@ -322,7 +323,7 @@ def test_members_who_ask_together_share_one_result_and_hold_up_no_other_page(
 
 @pytest.mark.tesseract
 def test_the_text_of_a_scan_is_said_to_be_read_by_a_machine(db_session, world, meeting, member, place):
-    annexes.add_annex(db_session, filename="Brev.pdf", content=office_files.scan("Vi hyr växthuset."), **place)
+    annex_files.add_annex(db_session, filename="Brev.pdf", content=office_files.scan("Vi hyr växthuset."), **place)
     make.send_summons(db_session, world, meeting)
     run_worker(db_session)
 

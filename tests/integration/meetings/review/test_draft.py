@@ -3,7 +3,8 @@
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.review import queries, services
 from app.meetings.review.models import REMOVED_COMMENT
 from app.meetings.review.services import drafts
@@ -74,7 +75,7 @@ def test_a_comment_outlives_its_paragraph_and_a_late_one_keeps_its_text(db_sessi
     paragraph, chair = cycle.load_minutes_facts(db_session, meeting).at(5), as_user(world.chair)
     post_comment(chair, paragraph.id)
 
-    writing.remove_paragraph(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
+    paragraph_edits.remove_paragraph(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
     late = post_comment(chair, paragraph.id, "En sak till.")
 
     [row] = queries.open_comments_by_paragraph(db_session, meeting.id)[None]
@@ -86,7 +87,7 @@ def test_the_lock_ends_the_draft_and_keeps_its_comments(db_session, world, meeti
     chair = as_user(world.chair)
     post_comment(chair, 0, "Fel lokal.")
 
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     late = post_comment(chair, 0, "För sent.")
 
     assert (late.status_code, late.value("text")) == (422, "För sent.")

@@ -7,13 +7,14 @@ from docx.oxml import parse_xml
 from docx.oxml.ns import nsdecls, qn
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.minutes.domain import endings
-from app.meetings.minutes.domain.drafts import draft_from_proposal
+from app.meetings.minutes.domain.decision import standard_clauses
+from app.meetings.minutes.domain.decision.decision_draft import draft_from_proposal
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.services import freezing, writing
-from app.meetings.minutes.services.decisions import store_decision
+from app.meetings.minutes.services.decision.decision_clauses import store_decision
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle, immediately, office_xml
 from tests.integration.meetings.review.test_word_files import (
     MEETING,
@@ -36,7 +37,9 @@ CLAUSE = "anlita en vikarie"
 @pytest.fixture
 def meeting(db_session, world):
     meeting = create_written_minutes(db_session, world)
-    row = writing.add_paragraph(db_session, actor=None, meeting=meeting, heading="Resan", kind=ItemKind.INFORMATION)
+    row = paragraph_edits.add_paragraph(
+        db_session, actor=None, meeting=meeting, heading="Resan", kind=ItemKind.INFORMATION
+    )
     row.background = "Vi åker tåg. Bo bokar rum."
     return meeting
 
@@ -144,7 +147,7 @@ def test_only_the_board_s_own_decision_becomes_an_att_sats(db_session, meeting, 
 
 def test_an_att_sats_follows_one_that_takes_note_and_a_whole_decision_can_be_removed(db_session, meeting, office):
     decide(db_session, "Resan", outcome=Outcome.NOTED)
-    file = fetch(office).add("tacka Bo", after=endings.NOTED_CLAUSE)
+    file = fetch(office).add("tacka Bo", after=standard_clauses.NOTED_CLAUSE)
     lead_in = file.find(CLAUSE)._p.getprevious()
     lead_in.getparent().remove(lead_in)
     file.delete(CLAUSE)
@@ -153,7 +156,7 @@ def test_an_att_sats_follows_one_that_takes_note_and_a_whole_decision_can_be_rem
         upload(office, file.save())
         apply_all(office, db_session, meeting)
 
-    assert get_paragraph(db_session, "Resan").texts == (endings.NOTED_CLAUSE, "tacka Bo")
+    assert get_paragraph(db_session, "Resan").texts == (standard_clauses.NOTED_CLAUSE, "tacka Bo")
     assert (get_paragraph(db_session, "Personalfråga").texts, list_open(db_session, meeting)) == ((), [])
 
 
@@ -246,7 +249,7 @@ def test_a_signer_reads_who_wants_which_change(db_session, world, meeting, as_us
     uploader = as_user(world.director)
     file = fetch(uploader).replace(" Bo bokar rum.", "", tracked=True).comment("Vilka?", at=BODY, author="Bo Ek")
     upload(uploader, file.save())
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     words = uploader.get(f"{MEETING}/justering").words
 

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.reminders.models import Reminder, ReminderMessage
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.review import queries
 from app.meetings.review.queries import list_meetings_with_open_comments
 from tests.factories import cycle
@@ -239,7 +239,7 @@ def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(db_
     chair.get(page)
     send_back(db_session, version, world.chair)
     change_background(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
-    again = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    again = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     summary = as_user(world.director).get(f"{PAGE}/{again.id}").text
@@ -260,7 +260,7 @@ def test_unchanged_new_version_is_reported_as_unchanged(db_session, world, as_us
     chair = as_user(world.chair)
     chair.get(page)
     send_back(db_session, version, world.chair)
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     assert "inget har ändrats sedan dess" in as_user(world.director).get(PAGE).text
@@ -337,8 +337,8 @@ def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, 
     meeting = cycle.create_closed_meeting(db_session, world)
     office = cycle.office(world)
     paragraph = next(p for p in cycle.load_minutes_facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
-    freezing.declare_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
-    version = freezing.freeze_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
+    minutes_lock.declare_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
+    version = minutes_lock.freeze_immediate(db_session, actor=office, meeting=meeting, paragraph_id=paragraph.id)
     db_session.commit()
     chair, page = as_user(world.chair), f"{PAGE}/{version.id}"
 
@@ -378,7 +378,7 @@ def test_signing_page_counts_as_reading_and_shows_later_changes(db_session, worl
     assert queries.has_read(db_session, version_id=version.id, person_id=world.chair.person_id)
     send_back(db_session, version, world.chair)
     change_background(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     change_notice = chair.get(signing).words.partition("Du läste version 1, och § ")[2]

@@ -15,7 +15,8 @@ from app.kernel.database import audit_log, db
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.review import queries, services
 from app.meetings.review.models import ReviewComment, ReviewMark, ReviewReading, ReviewRefusal, ReviewReminder
 from app.meetings.review.services.reminders import remind_signer
@@ -50,7 +51,7 @@ def send_back(session, version, user, reason="Namnet på insatsen är fel."):
 
 def change_background(session, world, meeting, background):
     paragraph = next(p for p in cycle.load_minutes_facts(session, meeting).paragraphs if "Förlängning" in p.heading)
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -83,7 +84,7 @@ def test_rule_k7_minutes_frozen_too_late_give_one_overdue_email(db_session, worl
     meeting = cycle.create_closed_meeting(db_session, world)
     clock.stop(datetime(2016, 12, 3, 11, 0, tzinfo=UTC))
 
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     send_urgent_reminders(db_session)
 
     assert len(list_review_emails(db_session)) == 2
@@ -239,7 +240,7 @@ def test_reading_is_recorded_once_per_version_with_fingerprints(db_session, worl
     send_back(db_session, version, world.chair)
     paragraph = change_background(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
 
-    second_version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    second_version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     services.record_reading(db_session, version=second_version, person_id=chair)
 
     rows = queries.list_readings(db_session, second_version)

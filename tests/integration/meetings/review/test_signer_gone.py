@@ -7,7 +7,7 @@ from app.association.organisation.services import duties
 from app.association.reminders import services as reminders
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.review.queries import list_waiting_signers, map_signer_emails
 from app.meetings.review.services.reminders import remind_signer
 from tests.factories import cycle, immediately
@@ -17,7 +17,7 @@ from tests.factories.leaving import list_handover_links, record_leaving
 def test_the_office_gets_the_task_instead(db_session, world, as_user, outbox, clock):
     meeting = cycle.create_closed_meeting(db_session, world)
     actor = cycle.office(world)
-    freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=actor, meeting=meeting)
     *others, gone = [row for row in list_waiting_signers(db_session) if row.person_id != actor.person_id]
     close_user(db_session, actor=actor, person_id=gone.person_id)
     sent_count = len(outbox())

@@ -12,12 +12,13 @@ from app.documents.files import services as files
 from app.documents.files.services.templates import read_delivered_template
 from app.documents.kinds import PROTOKOLL
 from app.kernel.core.errors import DomainError
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing, writing
-from app.meetings.minutes.services.decisions import store_decision
-from app.meetings.minutes.services.outcomes import set_outcome
+from app.meetings.minutes.services.decision.decision_clauses import store_decision
+from app.meetings.minutes.services.decision.outcomes import set_outcome
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.review import queries
 from app.meetings.review.services.word_files import add_edits, apply_edit, read_edits
 from app.records.erasure.domain import Ground, GroundKind
@@ -44,8 +45,8 @@ TEXTS = {
 def create_written_minutes(session, world):
     meeting = cycle.create_closed_meeting(session, world)
     for heading, (blocks, clause) in TEXTS.items():
-        row = writing.add_paragraph(session, actor=cycle.office(world), meeting=meeting, heading=heading)
-        writing.save_paragraph(
+        row = paragraph_edits.add_paragraph(session, actor=cycle.office(world), meeting=meeting, heading=heading)
+        paragraph_edits.save_paragraph(
             session,
             actor=cycle.office(world),
             meeting=meeting,
@@ -157,7 +158,7 @@ def test_changes_become_comments_and_each_is_applied_with_one_press(
 def test_what_the_secretary_has_changed_since_is_never_reverted(db_session, world, meeting, office):
     file = fetch(office).replace("Sidorna är gamla", "Sidorna är mycket gamla").replace("anställd", "kollega")
     get_paragraph(db_session, "Webbplatsen").background = "Sidorna är nya.\nBilderna har text."
-    writing.remove_paragraph(
+    paragraph_edits.remove_paragraph(
         db_session, actor=None, meeting=meeting, paragraph_id=get_paragraph(db_session, "Nya lokaler").id
     )
 
@@ -269,7 +270,7 @@ def test_the_paragraphs_are_found_after_one_is_deleted_and_one_added(
 
 def test_a_list_of_the_paragraphs_is_not_taken_for_them(db_session, meeting, office):
     for number in range(25):
-        writing.add_paragraph(db_session, actor=None, meeting=meeting, heading=f"Fråga {number % 20}")
+        paragraph_edits.add_paragraph(db_session, actor=None, meeting=meeting, heading=f"Fråga {number % 20}")
     file = fetch(office)
     assert file.document.element.xml.count("Webbplatsen") == 2
 
@@ -292,14 +293,14 @@ def test_computed_text_leads_to_its_field_and_is_never_applied(db_session, meeti
     )
     file = fetch(office).replace("till flytten", "till möbler").replace("säga upp", "avslå")
     file.replace("justera protokollet", "skriva under").replace("avslutar sammanträdet", "avbryter sammanträdet")
-    before = freezing.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting))
+    before = minutes_lock.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting))
 
     upload(office, file.save())
     apply_all(office, db_session, meeting)
 
     comments = list_comments(db_session, meeting)
     assert sorted(row.edit.target.value for row in comments if row.open) == ["attendance", *["paragraph"] * 3]
-    assert freezing.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting)) == before
+    assert minutes_lock.compute_fingerprint(db_session, cycle.load_minutes_facts(db_session, meeting)) == before
     [comment] = [row for row in comments if "möbler" in row.edit.new_text]
     assert f"oppen={premises.position}" in office.get(f"{REVIEW}/kommentar/{comment.id}/falt").location
 
@@ -319,7 +320,7 @@ def test_a_secret_paragraph_s_text_is_not_carried_into_another(db_session, meeti
 def test_a_signer_returns_locked_minutes_which_are_unlocked_before_the_change(
     db_session, world, meeting, office, as_user
 ):
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     [attester] = [user for user in cycle.signers(world) if user not in {world.chair, world.director}]
     content = fetch(as_user(attester)).replace("gamla", "föråldrade").save()
     outsider = next(user for user in world.board_users if user not in cycle.signers(world))
@@ -331,7 +332,7 @@ def test_a_signer_returns_locked_minutes_which_are_unlocked_before_the_change(
     [comment] = list_comments(db_session, meeting)
     assert (comment.signer_id, comment.open) == (attester.person_id, True)
     assert "Lås upp protokollet för att ändra" in office.get(REVIEW).words
-    freezing.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Ordval")
+    minutes_lock.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Ordval")
     apply_all(office, db_session, meeting)
     upload(office, content)
     assert get_paragraph(db_session, "Webbplatsen").background.startswith("Sidorna är föråldrade.")
@@ -391,10 +392,10 @@ def test_a_copy_of_an_erased_version_is_not_taken_for_the_next_one(db_session, w
     meeting, first = cycle.create_frozen_minutes(db_session, world)
     actor = cycle.office(world)
     old_copy = files.read_content(first.file_version)
-    freezing.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Ordval")
+    minutes_lock.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Ordval")
     get_paragraph(db_session, immediately.HEADING).background = "Insatserna går bra."
     clock.move(days=1)
-    second = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
+    second = minutes_lock.freeze_minutes(db_session, actor=actor, meeting=meeting)
     erasure = record_act(db_session, actor, "version 1", Ground(GroundKind.PLAN, "3.1"))
     files.blank_file(db_session, erasure, first.file_version)
 

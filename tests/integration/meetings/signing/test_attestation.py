@@ -19,7 +19,8 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Paragraph, Signer
-from app.meetings.minutes.services import freezing, writing
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.signing import services as signing
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
@@ -111,7 +112,7 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
     meeting, old = cycle.create_frozen_minutes(db_session, world)
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         db_session,
         actor=None,
         meeting=meeting,
@@ -119,7 +120,7 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
         version=first.version,
         heading="Sammanträdet öppnas av ordföranden",
     )
-    new = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    new = minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
         sign_on_paper(db_session, meeting, new, world.chair, sha256=old.sha256)

@@ -13,8 +13,9 @@ from app.documents.files import services as files
 from app.kernel.core.todo import tasks
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, services
-from app.meetings.minutes.services import freezing, writing
-from app.meetings.minutes.services.session import open_meeting
+from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
@@ -47,7 +48,7 @@ def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(db_
 def test_the_checklist_leads_to_each_place_and_shows_no_button(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
     fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, version=fifth.version, heading=fifth.heading
     )
     office = as_user(world.director)
@@ -81,7 +82,7 @@ def test_a_text_that_changed_after_it_was_read_is_not_frozen_by_the_button(db_se
     office = as_user(world.director)
     form = office.get(f"{DAY}/las").form()
     first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         db_session, actor=None, meeting=meeting, paragraph_id=first.id, version=first.version, heading="En annan rubrik"
     )
 
@@ -208,10 +209,10 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
     form = signer.get(f"{DAY}/justering").form() | credentials
     services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.load_minutes_facts(db_session, meeting).paragraphs[0]
-    writing.save_paragraph(
+    paragraph_edits.save_paragraph(
         db_session, actor=None, meeting=meeting, paragraph_id=first.id, version=first.version, heading="En annan rubrik"
     )
-    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     refused = signer.post(f"{DAY}/justering", data=form)
 
@@ -285,7 +286,7 @@ def test_rule_unl_the_office_unlocks_with_a_reason_that_is_kept(db_session, worl
 
     empty = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": ""})
     done = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": "Fel belopp i § 5"})
-    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     assert empty.status_code == 422
     assert "Skriv varför protokollet låses upp." in empty.words

@@ -10,7 +10,8 @@ from app.kernel.core import clock as kernel_clock
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.terms import AttestationMethod, RecusalGround, SignerRole
 from app.meetings.minutes.models import Attestation, Signer
-from app.meetings.minutes.services import changes, freezing
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.signing.domain import SigningState
 from app.meetings.signing.models import AttestedDocument, SigningRequest
 from app.meetings.signing.queries import find_attested_document
@@ -70,7 +71,7 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
     paragraph = immediately.get_case_paragraph(db_session, meeting)
     recused = world.vice_chair
     row = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.person_id == recused.person_id)
-    changes.recuse(
+    presence_changes.recuse(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -79,8 +80,8 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
         to_paragraph_id=paragraph.id,
         ground_kind=RecusalGround.PARTY,
     )
-    freezing.declare_immediate(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
-    version = freezing.freeze_immediate(
+    minutes_lock.declare_immediate(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id)
+    version = minutes_lock.freeze_immediate(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph.id
     )
     db_session.flush()

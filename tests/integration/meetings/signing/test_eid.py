@@ -14,7 +14,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain
 from app.kernel.database.storage import get_storage
 from app.meetings.minutes.models import Attestation
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.signing.domain import describe_signature
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, actor_for
@@ -159,9 +159,9 @@ def test_a_cancelled_signature_gives_its_reason_once_where_the_focus_is(provider
 def test_minutes_refrozen_during_confirmation_are_not_signed(provider, chair, db_session, world, version, clock):
     form = confirm_without_signing(provider, chair)
     office = {"actor": cycle.office(world), "meeting": version.meeting}
-    freezing.unlock_minutes(db_session, reason="Fel namn", **office)
+    minutes_lock.unlock_minutes(db_session, reason="Fel namn", **office)
     world.association.name = "Samordningsförbundet Älvdalen"
-    second = freezing.freeze_minutes(db_session, **office)
+    second = minutes_lock.freeze_minutes(db_session, **office)
     assert second.sha256 != version.sha256
 
     for sha256 in (version.sha256, second.sha256):

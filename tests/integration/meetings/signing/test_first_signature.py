@@ -14,7 +14,7 @@ from app.association.accounts.services.strong import compute_totp_code
 from app.association.reminders.services import send_urgent_reminders
 from app.kernel.core.clock import now
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.support.second_factor import enrol
 
@@ -30,7 +30,7 @@ def chair_id(db_session, world):
     db_session.delete(db_session.get_one(User, world.chair.id))
     db_session.flush()
     db_session.expire_all()
-    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     return person_id
 

@@ -16,16 +16,18 @@ from app.meetings.corrections.services import signers as corrections
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.domain.terms import ChangeKind, SignerAbsence
 from app.meetings.minutes.models import Attendance
-from app.meetings.minutes.queries.whole import find_minutes
-from app.meetings.minutes.routes.panel import list_minutes_tasks
-from app.meetings.minutes.services import attestation, changes, freezing, stand_ins
+from app.meetings.minutes.queries.minutes_facts import find_minutes
+from app.meetings.minutes.routes.panels_and_tasks import list_minutes_tasks
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.signatures import attestation, substitute_signers
 from tests.factories import cycle, immediately
 
 DAY = "/sammantraden/2016-11-18"
 
 
 def replace(session, world, meeting, user, stand_in):
-    return stand_ins.replace_signer(
+    return substitute_signers.replace_signer(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -40,7 +42,7 @@ def list_signer_ids(session, meeting, paragraph_id=None):
 
 
 def list_codes(session, meeting):
-    return [p.code for p in freezing.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))]
+    return [p.code for p in minutes_lock.list_freezing_problems(session, cycle.load_minutes_facts(session, meeting))]
 
 
 def get_election(session, meeting):
@@ -88,7 +90,7 @@ def test_rule_att_a_stand_in_signs_the_same_text_and_is_named_wherever_signers_a
         (other.person.name, f"justerade i stället för ordföranden {chair.person.name}")
     ]
     with pytest.raises(DomainError, match=r"attest\.done"):
-        stand_ins.restore_signer(db_session, actor=None, meeting=meeting, person_id=chair.person_id)
+        substitute_signers.restore_signer(db_session, actor=None, meeting=meeting, person_id=chair.person_id)
 
 
 def test_rule_att_only_somebody_who_served_and_does_not_already_sign_can_stand_in(db_session, world):
@@ -111,7 +113,7 @@ def test_rule_att_a_stand_in_signs_only_the_paragraphs_that_they_served_at(db_se
     meeting = cycle.create_closed_meeting(db_session, world)
     other = world.board_users[3]
     facts = cycle.load_minutes_facts(db_session, meeting)
-    changes.add_change(
+    presence_changes.add_change(
         db_session,
         actor=None,
         meeting=meeting,
@@ -123,7 +125,7 @@ def test_rule_att_a_stand_in_signs_only_the_paragraphs_that_they_served_at(db_se
     replace(db_session, world, meeting, cycle.signers(world)[2], other)
 
     assert "freeze.stand_in_missed" in list_codes(db_session, meeting)
-    version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
     assert version.data["underskrifter"][2]["paragrafer"] == facts.span_of(2, len(facts.paragraphs))
 
 
@@ -232,7 +234,7 @@ def test_each_signer_is_told_what_a_stand_in_means_for_them(db_session, world, o
     count = len(outbox())
     people = {"person_id": attester.person_id, "stand_in_id": other.person_id}
 
-    stand_ins.replace_signer(db_session, actor=None, meeting=meeting, reason=reason, **people)
+    substitute_signers.replace_signer(db_session, actor=None, meeting=meeting, reason=reason, **people)
 
     def read(user):
         return " ".join(
@@ -259,7 +261,7 @@ def test_only_a_signer_who_has_not_signed_is_replaced(db_session, world):
 def test_restoring_a_signer_who_is_not_replaced_unlocks_nothing(db_session, world):
     meeting, version = cycle.create_frozen_minutes(db_session, world)
 
-    assert stand_ins.restore_signer(db_session, actor=None, meeting=meeting, person_id=world.chair.person_id)
+    assert substitute_signers.restore_signer(db_session, actor=None, meeting=meeting, person_id=world.chair.person_id)
 
     assert queries.find_current_version(db_session, meeting.id).id == version.id
 
@@ -288,12 +290,12 @@ def test_rule_imm_a_paragraph_that_the_stand_in_missed_is_left_unlocked(db_sessi
     other = world.board_users[3]
     about = {"actor": cycle.office(world), "meeting": meeting}
     absence = {"kind": ChangeKind.ABSENT, "from_paragraph_id": paragraph.id}
-    changes.add_change(db_session, attendance_id=get_row(db_session, other).id, **absence, **about)
-    freezing.freeze_immediate(db_session, paragraph_id=paragraph.id, **about)
+    presence_changes.add_change(db_session, attendance_id=get_row(db_session, other).id, **absence, **about)
+    minutes_lock.freeze_immediate(db_session, paragraph_id=paragraph.id, **about)
 
     assert not replace(db_session, world, meeting, cycle.signers(world)[2], other)
 
     facts = cycle.load_minutes_facts(db_session, meeting)
-    problems = freezing.list_immediate_problems(db_session, facts, facts.by_id(paragraph.id))
+    problems = minutes_lock.list_immediate_problems(db_session, facts, facts.by_id(paragraph.id))
     assert "freeze.stand_in_unfit" in {problem.code for problem in problems}
     assert queries.find_current_version(db_session, meeting.id, paragraph.id) is None

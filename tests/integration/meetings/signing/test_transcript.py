@@ -20,7 +20,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.documents import list_retyped_passages
 from app.meetings.minutes.queries import find_current_version, get_paragraph
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, immediately
 from tests.factories.people import create_member_boards
 from tests.support.html_client import form_values
@@ -44,7 +44,7 @@ def meeting(db_session, world, clock, public_address):
 
 @pytest.fixture
 def version(db_session, world, meeting):
-    return freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting, is_transcript=True)
+    return minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting, is_transcript=True)
 
 
 def print_original(version, was="", instead=""):
@@ -91,7 +91,7 @@ def test_nobody_is_asked_to_sign_a_transcript(db_session, world, meeting, office
 
 
 def test_an_unlocked_transcript_is_offered_as_one_again(db_session, world, meeting, version, office):
-    freezing.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Fel belopp.")
+    minutes_lock.unlock_minutes(db_session, actor=cycle.office(world), meeting=meeting, reason="Fel belopp.")
 
     assert read_lock_form(office)["is_transcript"] == "y"
 

@@ -3,7 +3,7 @@
 import pytest
 
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 
@@ -35,7 +35,7 @@ def test_rule_o5_draft_is_hidden_from_users_who_cannot_edit_it(db_session, world
     browser = as_user(users[who])
 
     assert tuple(browser.get(DAY + path).status_code for path in ROUTES) == draft
-    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
     assert tuple(browser.get(DAY + path).status_code for path in ROUTES) == frozen
 
 

@@ -1,7 +1,8 @@
 """What a signer is asked to sign, and where stale pages and e-mail links redirect."""
 
 from app.meetings.minutes import services
-from app.meetings.minutes.services import changes, freezing
+from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import build_signing_credentials, enrol
@@ -26,7 +27,7 @@ def test_rule_unl_signing_from_a_stale_page_shows_the_unlock_reason(db_session, 
     assert signer.get(f"{DAY}/justering").location == f"{DAY}/granskning"
     assert other.get(f"{DAY}/justering").status_code == 404
 
-    again = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    again = minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     old = signer.get(f"{DAY}/granskning/{version.id}")
     assert "Det finns en nyare lydelse" in old.words
@@ -37,7 +38,7 @@ def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
     meeting = cycle.create_closed_meeting(db_session, world)
     fifth = cycle.load_minutes_facts(db_session, meeting).paragraphs[4]
     chair = next(p for p in cycle.load_minutes_facts(db_session, meeting).attendees if p.chairs)
-    changes.recuse(
+    presence_changes.recuse(
         db_session,
         actor=None,
         meeting=meeting,
@@ -45,7 +46,7 @@ def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
         from_paragraph_id=fifth.id,
         to_paragraph_id=fifth.id,
     )
-    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
+    minutes_lock.freeze_minutes(db_session, actor=None, meeting=meeting)
     enrol(db_session, world.chair)
 
     page = as_user(world.chair).get(f"{DAY}/justering").words

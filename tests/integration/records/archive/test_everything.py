@@ -18,7 +18,7 @@ from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.signing import services as signing
 from app.meetings.signing.queries import find_attested_document
 from app.records.archive import services
@@ -94,7 +94,7 @@ def decide_per_capsulam(session, world):
 @pytest.fixture
 def year(db_session, world):
     meeting, _ = immediately.create_attested_paragraph(db_session, world)
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     sign_on_paper(db_session, world, meeting, version)
     board_ids = [board.id for board in create_member_boards(db_session, world)]
     for attested in notice_queries.list_attested_versions(db_session, meeting.id):

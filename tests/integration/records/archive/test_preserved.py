@@ -21,7 +21,7 @@ from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import CompletionRequest
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -161,7 +161,7 @@ def test_a_package_has_marked_records_and_evidence_but_no_drafts_or_tokens(db_se
 def test_a_payment_request_is_in_one_years_package_and_an_unsent_one_in_none(db_session, clock):
     cashier = Cashier(db_session, clock)
     approved = cashier.approve(1_000)
-    late = cashier.step(requesting.mark_request_checked, cashier.send(2_000))
+    late = cashier.step(requests.mark_request_checked, cashier.send(2_000))
     clock.stop("2018-01-03T12:00")
     late.approved_on, late.approved_by_id, late.state = date(2018, 1, 3), cashier.director.person_id, approved.state
     db_session.flush()

@@ -6,7 +6,7 @@ from sqlalchemy import select
 from app.association.organisation.models import NoticeBoard
 from app.association.register.services import cases as register_cases
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
-from app.meetings.agenda.services.agenda import add_item
+from app.meetings.agenda.services.items.agenda import add_item
 from app.records.erasure.queries import hits
 from tests.factories import meetings
 from tests.factories.people import PASSWORD, create_person

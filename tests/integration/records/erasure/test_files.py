@@ -8,11 +8,11 @@ from app.documents.files.domain import ERASED_TITLE, PDF
 from app.documents.files.models import PdfCopy
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.funding.applications import queries as applications
 from app.funding.applying.services import drafts, submissions
 from app.funding.payments.domain import RequestContent
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -20,7 +20,8 @@ from app.kernel.core.state_machine import JobState
 from app.kernel.database import audit_chain, wordings
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.records.erasure import queries, services
@@ -61,7 +62,7 @@ def test_attachment_is_erased_from_a_submitted_application_and_its_word_file(db_
     meeting = meetings.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ansökan")
     papers = [("Ansökan", submission.file_version_id, "")]
-    annexes.attach_stored_files(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
+    annex_files.attach_stored_files(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
     summons = meetings.send_summons(db_session, world, meeting)
     db_session.commit()
     assert {"application_submission.content", "word files"} <= traces.find_traces(NAME)
@@ -84,7 +85,7 @@ def test_attachment_is_erased_from_a_submitted_application_and_its_word_file(db_
 def test_annex_is_erased_from_summons_packet_copies_and_emails(db_session, office, world, director):
     meeting = meetings.create_seed_meeting(db_session, world)
     upload = UPLOAD | {"content": CERTIFICATE + b" 19121212-1212"}
-    annex = annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **upload)
+    annex = annex_files.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **upload)
     file = annex.file_version
     db_session.commit()
     while scan_next_file():
@@ -124,7 +125,7 @@ def test_attachment_is_erased_but_its_payment_request_is_kept_seven_years(db_ses
     clock.stop("2017-04-10T10:00")
     actor = actor_for(owner, (Role.APPLICANT, None))
     request_values = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
-    request = requesting.save_request(
+    request = requests.save_request(
         db_session,
         actor=actor,
         initiative=initiative,
@@ -133,7 +134,7 @@ def test_attachment_is_erased_but_its_payment_request_is_kept_seven_years(db_ses
         uploads=[(FILENAME, CERTIFICATE)],
     )
     db_session.flush()
-    requesting.submit_request(db_session, actor=actor, row=request, version=request.version_id)
+    requests.submit_request(db_session, actor=actor, row=request, version=request.version_id)
     file = request.files[0].file_version
     record = queries.list_holding_records(db_session, file.id)[0]
     erase_args = {"actor": director, "record_id": record.id}
@@ -185,7 +186,7 @@ def test_an_annex_that_came_after_the_summons_is_erased_from_the_meetings_case(
 ):
     meeting = cycle.create_summoned_meeting(db_session, world)
     late = {"filename": "Sent intyg.txt", "content": b"Eftersand uppgift"}
-    annex = annexes.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **late)
+    annex = annex_files.add_annex(db_session, actor=director, meeting=meeting, item_id=None, **late)
     cycle.open_with_duties(db_session, world, meeting)
     url = f"/diarium/{meeting.case_id}/fil/{annex.file_version_id}/gallra"
     answers = {"kind": "not_a_record", "reference": "Fel fil"}

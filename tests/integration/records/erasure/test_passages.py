@@ -29,22 +29,23 @@ from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.database.holds import Stays
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.outbox import queue_mail
-from app.kernel.text.editor_tree import build_tree
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.editor_tree import build_tree
+from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda.models import AgendaItem
-from app.meetings.agenda.queries.sending import load_history
-from app.meetings.agenda.services.agenda import add_item
+from app.meetings.agenda.queries.summons.deliveries import load_history
+from app.meetings.agenda.services.items.agenda import add_item
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, Paragraph
 from app.meetings.minutes.queries import load_minutes
-from app.meetings.minutes.services import freezing, rulings
+from app.meetings.minutes.services.decision import rulings
+from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.packets import services as packets
 from app.meetings.reader.models import PrivateNote
 from app.meetings.review.models import REMOVED_COMMENT
 from app.meetings.review.services import drafts
 from app.records.erasure.domain import Fate, Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
-from app.records.erasure.queries import scanning
+from app.records.erasure.queries import passage_search
 from app.records.erasure.queries.hits import find_passage
 from app.records.erasure.services import record_act
 from app.records.erasure.services.files import erase_file_everywhere
@@ -206,7 +207,7 @@ def test_an_uploaded_file_leads_to_its_own_erasure(db_session, office, director,
 
 
 def test_too_many_hits_cannot_be_blanked(db_session, director, monkeypatch):
-    monkeypatch.setattr(scanning, "MAX_ROWS", 1)
+    monkeypatch.setattr(passage_search, "MAX_ROWS", 1)
     for number in range(2):
         register_cases.open_case(db_session, actor=director, heading=f"{NAME} {number}")
 
@@ -257,12 +258,12 @@ def test_minutes_are_blanked_only_until_they_are_locked(db_session, office, worl
 @pytest.mark.both_databases
 def test_unlocked_minutes_lose_the_text_also_when_a_later_version_is_signed(db_session, world, director, paragraph):
     meeting, first = paragraph
-    voided = freezing.freeze_minutes(db_session, actor=director, meeting=meeting)
+    voided = minutes_lock.freeze_minutes(db_session, actor=director, meeting=meeting)
     cycle.sign(db_session, meeting, voided, world.chair)
     assert {hit.remark for hit in find(db_session, director).groups[0].hits} == {
         "Protokollet är låst för justering. Texten kan gallras om protokollet låses upp."
     }
-    freezing.unlock_minutes(db_session, actor=director, meeting=meeting, reason="Fel uppgift")
+    minutes_lock.unlock_minutes(db_session, actor=director, meeting=meeting, reason="Fel uppgift")
     first.background = "En annan text"
     signed = cycle.freeze_and_sign(db_session, world, meeting)
     settle(db_session)
@@ -283,12 +284,12 @@ def test_the_lock_asks_about_a_clause_with_blanked_text(db_session, director, pa
     blank_passage(db_session, actor=director, findings=find(db_session, director, word), ground=GROUND)
 
     def list_questioned():
-        problems = freezing.list_freezing_problems(db_session, load_minutes(db_session, meeting.id))
+        problems = minutes_lock.list_freezing_problems(db_session, load_minutes(db_session, meeting.id))
         return [row.position for row in problems if row.code == "freeze.unconfirmed" and ERASED_TEXT in row.sentence]
 
     assert decided.place in list_questioned()
     with pytest.raises(DomainError, match=r"freeze\.incomplete"):
-        freezing.freeze_minutes(db_session, actor=director, meeting=meeting)
+        minutes_lock.freeze_minutes(db_session, actor=director, meeting=meeting)
     rulings.confirm_text(db_session, actor=director, meeting=meeting, paragraph_id=decided.id)
     assert decided.place not in list_questioned()
 
@@ -474,6 +475,6 @@ def test_a_mistyped_number_is_found_however_it_is_stored(db_session, sought):
         case.heading = f"Om {spelling}"
     db_session.flush()
 
-    matches = scanning._scan_table(db_session, "case_file", Passage(sought))
+    matches = passage_search._scan_table(db_session, "case_file", Passage(sought))
 
     assert {match.excerpt.found for match in matches} == set(spellings)

@@ -6,14 +6,14 @@ from io import BytesIO
 import pytest
 from sqlalchemy import update
 
-from app.association.inbox.services.screening import screen_next_message
+from app.association.inbox.services.screening_job import screen_next_message
 from app.association.saved_mail import services as saved_mail_services
 from app.documents.screening.models import FileScan
-from app.documents.screening.services.scanning import scan_next_file
+from app.documents.screening.services.scan_job import scan_next_file
 from app.kernel.text.emails import read_message
 from app.records.erasure.domain import Fate
 from app.records.erasure.domain.passages import Passage
-from app.records.erasure.queries import scanning
+from app.records.erasure.queries import passage_search
 from app.records.erasure.queries.hits import find_passage
 from app.records.erasure.queries.unindexed_mail import count_unsearched
 from app.records.erasure.services.passages import blank_passage
@@ -97,14 +97,14 @@ def test_a_message_is_found_by_its_text_as_soon_as_it_is_registered(db_session, 
 
 def test_what_the_worker_scans_during_a_search_is_found_or_said_to_wait(db_session, director, monkeypatch):
     saved_mail.register(db_session, director, ATTACHED)
-    scan = scanning.scan
+    scan = passage_search.scan
 
     def scan_before_the_worker(session, passage):
         found = scan(session, passage)
         run_worker(session)
         return found
 
-    monkeypatch.setattr(scanning, "scan", scan_before_the_worker)
+    monkeypatch.setattr(passage_search, "scan", scan_before_the_worker)
     findings = find_passage(db_session, director, Passage(NUMBER))
 
     assert (findings.count, findings.unsearched_post.waiting_count) == (0, 2)

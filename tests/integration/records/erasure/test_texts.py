@@ -14,8 +14,8 @@ from sqlalchemy import select
 
 import app
 from app.association.register.models import Record
-from app.finance.budget.domain.consulting import Answer, Stance
-from app.finance.budget.services import consulting
+from app.finance.budget.domain.consultation import Answer, Stance
+from app.finance.budget.services import consultation as consultation_services
 from app.funding.agreements import services as agreements
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain import ApplicationState
@@ -23,11 +23,12 @@ from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.models import RepaymentClaim
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments
+from app.funding.payments.services import requests as request_services
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.queries.summonses import list_points
-from app.funding.preparation.services import planning, summoning
-from app.funding.preparation.services.meetings import plan_meetings
+from app.funding.preparation.services.group_meeting import send_summons, summons_content
+from app.funding.preparation.services.group_meeting.meetings import plan_meetings
 from app.funding.reports import services as reports
 from app.kernel.core.actor import Role
 from app.kernel.database import audit_chain
@@ -36,7 +37,7 @@ from app.kernel.mail import outbox as mail
 from app.records.erasure import services
 from app.records.record_requests import domain as request_domain
 from app.records.record_requests import services as requests
-from app.records.record_requests.services.answering import answer_request
+from app.records.record_requests.services.answers import answer_request
 from tests.factories import board, economy
 from tests.factories import reports as report_factories
 from tests.factories.applications import create_application
@@ -73,14 +74,14 @@ def test_every_writer_of_a_text_file_has_a_test_here():
     assert writers == {
         "association/outgoing/services.py",  # in association/outgoing/test_own_lines.py
         "documents/files/services/versions.py",
-        "finance/budget/services/consulting.py",
+        "finance/budget/services/consultation.py",
         "funding/agreements/services.py",
         "funding/applications/services.py",
         "funding/applying/services/completions.py",
         "funding/applying/services/questions.py",
         "funding/payments/services/__init__.py",
-        "funding/preparation/services/summoning.py",
-        "records/record_requests/services/answering.py",
+        "funding/preparation/services/group_meeting/send_summons.py",
+        "records/record_requests/services/answers.py",
     }
 
 
@@ -130,27 +131,27 @@ def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, worl
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
     amounts = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
-    request = requesting.save_request(
+    request = request_services.save_request(
         db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
     )
     records = []
     for note in (f"Stryk {NAME}", MARKED):  # the first is left only in the log and the e-mail
         db_session.flush()
-        requesting.submit_request(db_session, actor=owner, row=request, version=request.version_id)
+        request_services.submit_request(db_session, actor=owner, row=request, version=request.version_id)
         db_session.flush()
         request_args = {"actor": director, "row": request, "version": request.version_id}
-        requesting.return_request(db_session, note=note, **request_args)
+        request_services.return_request(db_session, note=note, **request_args)
         records.append(find_last_record(db_session))
 
     def enter(note):
         db_session.flush()
         version = payments.get_account_version(db_session, initiative)
-        return adjusting.Adjustment(director, initiative, version, note)
+        return adjustments.Adjustment(director, initiative, version, note)
 
     earlier = {"amounts": {economy.RENT: 500_000}, "day": date(2017, 4, 3)}
-    payment = adjusting.record_earlier_payment(db_session, enter("Förskott"), **earlier)
+    payment = adjustments.record_earlier_payment(db_session, enter("Förskott"), **earlier)
     # As a settlement does, with one reason for both.
-    adjusting.release_to_frame(db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000})
+    adjustments.release_to_frame(db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000})
     claim = RepaymentClaim(
         initiative_id=initiative.id,
         ore=100_000,
@@ -159,7 +160,7 @@ def test_payment_return_and_claim_reasons_are_erased_everywhere(db_session, worl
         made_on=date(2017, 4, 10),
         due_on=date(2017, 6, 1),
     )
-    adjusting.send_claim(db_session, director, initiative, claim, payments.list_line_changes(db_session, initiative))
+    adjustments.send_claim(db_session, director, initiative, claim, payments.list_line_changes(db_session, initiative))
 
     erase_and_assert_no_trace(db_session, director, *records, find_last_record(db_session))
 
@@ -172,7 +173,7 @@ def test_consultation_answers_are_erased_everywhere(db_session, office, world, d
     form = office.get("/budget/2018/1/andra").form() | {"individual-0": "5 000 000"}
     office.post("/budget/2018/1/andra", data=form)
     emails = {member.id: "kansli@medlem.example" for member in world.members}
-    consultation = consulting.send_proposal(
+    consultation = consultation_services.send_proposal(
         db_session, actor=director, year=2018, due_on=date(2017, 3, 1), message="", emails=emails
     )
     view, other = consultation.views[:2]
@@ -183,7 +184,7 @@ def test_consultation_answers_are_erased_everywhere(db_session, office, world, d
         (other, "Det gäller", "Siv"),
     ):
         answer = Answer(Stance.REMARKS, text, name, date(2017, 2, 15))
-        consulting.save_answer(db_session, actor=None, view=member, version=member.version_id, answer=answer)
+        consultation_services.save_answer(db_session, actor=None, view=member, version=member.version_id, answer=answer)
         records.append(find_last_record(db_session))
 
     erase_and_assert_no_trace(db_session, director, *records[:2])
@@ -240,14 +241,16 @@ def test_a_groups_summons_and_its_cancellation_are_erased_everywhere(db_session,
     days = [date(2017, 3, 1)]
     (meeting,) = plan_meetings(db_session, actor=director, body_id=world.group.id, days=days, occasion=occasion)
     about = {"actor": director, "meeting": meeting}
-    planning.add_points(db_session, headings=[f"{NAME} har {DIAGNOSIS}", "Läget", "Lokaler"], **about)
-    summoning.send_summons(db_session, actor=director, meeting_id=meeting.id)
+    summons_content.add_points(db_session, headings=[f"{NAME} har {DIAGNOSIS}", "Läget", "Lokaler"], **about)
+    send_summons.send_summons(db_session, actor=director, meeting_id=meeting.id)
     summons = find_last_record(db_session)
     _, reworded, removed = list_points(db_session, meeting.id)
-    planning.save_plan(db_session, version=meeting.version_id, occasion=occasion, headings={reworded: "Kön"}, **about)
-    planning.remove_point(db_session, row_id=removed.id, **about)
-    planning.add_points(db_session, headings=["Utbildning"], **about)
-    summoning.cancel_meeting(db_session, actor=director, meeting_id=meeting.id)
+    summons_content.save_plan(
+        db_session, version=meeting.version_id, occasion=occasion, headings={reworded: "Kön"}, **about
+    )
+    summons_content.remove_point(db_session, row_id=removed.id, **about)
+    summons_content.add_points(db_session, headings=["Utbildning"], **about)
+    send_summons.cancel_meeting(db_session, actor=director, meeting_id=meeting.id)
 
     erase_and_assert_no_trace(db_session, director, summons, find_last_record(db_session))
 

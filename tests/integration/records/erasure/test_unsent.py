@@ -14,7 +14,8 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain, audit_log, db
 from app.kernel.ops import cleanup
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.records.erasure import services
 from app.site.search import wiring as search
 from tests.factories import meetings
@@ -62,7 +63,7 @@ def test_worker_erases_old_removed_uploads_but_keeps_restorable_annexes(
     meeting_args = {"actor": director, "meeting": meeting}
     item = agenda.add_item(db_session, heading="Ett ärende", **meeting_args)
     upload = {"filename": "Kvarglömt.txt", "content": b"Kvarlamnad text"}
-    annex = annexes.add_annex(db_session, item_id=item.id, **meeting_args, **upload).file_version
+    annex = annex_files.add_annex(db_session, item_id=item.id, **meeting_args, **upload).file_version
     db_session.commit()
     while search.read_files():
         pass

@@ -18,10 +18,10 @@ from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.models import Paragraph
 from app.records.exposure import queries, routes
 from app.records.exposure.queries.findings import list_findings
-from app.records.exposure.services import checking, copies
+from app.records.exposure.services import copies, disclosure_check
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
-from app.records.record_requests.services.answering import answer_request
+from app.records.record_requests.services.answers import answer_request
 from tests.factories import cycle, immediately
 from tests.integration.after_the_meeting import world
 from tests.integration.documents.secret_text.test_copies import SECRET, Desk
@@ -54,14 +54,14 @@ def test_rule_o3_minutes_that_leave_the_web_for_a_later_mark_give_a_task(app, db
     sha256 = public_minutes.load_masking_review(db_session, meeting.id).sha256
     public_minutes.publish_minutes(db_session, actor=office, meeting_id=meeting.id, sha256=sha256, unpublish_on=None)
     deliver(db_session)
-    checking.run_check_if_due()
+    disclosure_check.run_check_if_due()
     assert queries.list_exposures(db_session) == []
 
     clock.move(hours=1)
     mark_item(db_session)
     public_minutes.unpublish_secret(db_session)
     db_session.commit()
-    checking.run_check_if_due()
+    disclosure_check.run_check_if_due()
 
     (exposure,) = queries.list_exposures(db_session)
     assert (exposure.reference, exposure.on_web_from) == ("§ 5 den 18 november 2016", TODAY)

@@ -16,7 +16,7 @@ from app.meetings.agenda.models import AgendaItem
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure import queries
-from app.records.exposure.services.checking import run_check, run_check_if_due
+from app.records.exposure.services.disclosure_check import run_check, run_check_if_due
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
 from tests.integration.decisions.public_minutes.minutes import PLACE, attest_with_background

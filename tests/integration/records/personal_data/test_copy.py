@@ -20,7 +20,7 @@ from app.kernel.database import audit_log, holds
 from app.kernel.database.db import Base
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
-from app.kernel.mail.templating import Email
+from app.kernel.mail.templates import Email
 from app.meetings.reader.models import PrivateNote
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import record_act

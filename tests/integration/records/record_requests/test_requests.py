@@ -21,14 +21,14 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox as mail
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.services.agenda import add_item
+from app.meetings.agenda.services.items.agenda import add_item
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind, Protection
 from app.records.record_requests import domain, queries, routes, services
 from app.records.record_requests.domain import Answer, AppealResult, Delivery, Outcome, Step
 from app.records.record_requests.models import RecordRequest
-from app.records.record_requests.services import deciding
-from app.records.record_requests.services.answering import answer_request
+from app.records.record_requests.services import decisions
+from app.records.record_requests.services.answers import answer_request
 from tests.factories import board, meetings
 from tests.factories.people import create_person, create_seat
 
@@ -289,18 +289,18 @@ def test_a_decision_on_paper_is_asked_for_once_and_a_late_appeal_is_dismissed(db
     with pytest.raises(DomainError, match="nothing_waiting"):
         services.withdraw_request(db_session, **target)
     for _ in range(2):
-        deciding.ask_for_decision(db_session, **target)
+        decisions.ask_for_decision(db_session, **target)
     delegation = {"decided_on": today, "decided_by_id": director.person_id, "ground": "Delegationsordningen 2.4"}
-    key = deciding.decide_by_delegation(db_session, **delegation, **target)
+    key = decisions.decide_by_delegation(db_session, **delegation, **target)
     decision = {"provision": LAW, "reasons": "Hälsa", "court": DECISION["court"], "delivery": Delivery.BY_HAND}
     with pytest.raises(DomainError, match="decision_unknown"):
-        deciding.send_decision(db_session, decision_key=f"{key}0", **decision, **target)
-    deciding.send_decision(db_session, decision_key=key, **decision, **target)
-    deciding.receive_appeal(db_session, received_on=today, **target)
+        decisions.send_decision(db_session, decision_key=f"{key}0", **decision, **target)
+    decisions.send_decision(db_session, decision_key=key, **decision, **target)
+    decisions.receive_appeal(db_session, received_on=today, **target)
     with pytest.raises(DomainError, match="appeal_waiting"):
-        deciding.receive_appeal(db_session, received_on=today, **target)
+        decisions.receive_appeal(db_session, received_on=today, **target)
 
-    deciding.dismiss_appeal(db_session, **target)
+    decisions.dismiss_appeal(db_session, **target)
 
     contents = [record.content for record in register_queries.list_records(db_session, request.case_id)]
     assert contents.count("Begäran om skriftligt beslut") == contents.count("Överklagande") == 1

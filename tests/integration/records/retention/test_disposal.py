@@ -17,7 +17,7 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
 from app.funding.payments.domain import RequestContent
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests as request_services
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -25,15 +25,15 @@ from app.kernel.database import audit_chain
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.jobs import worker
 from app.kernel.mail import outbox as mail
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
-from app.records.record_requests.services.answering import answer_request
+from app.records.record_requests.services.answers import answer_request
 from app.records.retention import queries, services
 from app.records.retention.domain import Term, describe_plan_line
 from app.records.retention.domain.kinds import KINDS, Disposable
 from app.records.retention.queries import due
-from app.records.retention.services import disposing
+from app.records.retention.services import disposal
 from tests.factories import economy, meetings
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import PASSWORD, actor_for
@@ -77,7 +77,7 @@ def dispose_all(db_session, world, director, clock):
         clock.stop(f"{2018 + term.years}-01-01T00:30")
         ids = [item.id for item in due.list_due_items(db_session, key, term)]
         credentials = build_signing_credentials(db_session, world.director, PASSWORD)
-        disposing.dispose_items(db_session, actor=director, key=key, item_ids=ids, credentials=credentials)
+        disposal.dispose_items(db_session, actor=director, key=key, item_ids=ids, credentials=credentials)
         db_session.commit()
         assert due.list_due_items(db_session, key, term) == []
         db_session.commit()
@@ -93,7 +93,7 @@ def test_rule_o7_nothing_is_erased_without_a_term_and_a_confirmation(
     ongoing = add_letter(is_closed=False)
     page = f"{PATH}/ovriga-arenden/gallra"
     with pytest.raises(DomainError, match="no_term"):
-        disposing.dispose_items(db_session, actor=director, key=Disposable.OTHER_CASES, item_ids=[1], credentials={})
+        disposal.dispose_items(db_session, actor=director, key=Disposable.OTHER_CASES, item_ids=[1], credentials={})
     term = {"years": "1", "decision": TERM.decision, "decided_on": "2017-01-20"}
     office.post(f"{PATH}/ovriga-arenden/frist", data=term)
     clock.stop("2019-02-15T12:00")
@@ -223,17 +223,17 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
     amounts = RequestContent({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
-    request = requesting.save_request(
+    request = request_services.save_request(
         db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
     )
     db_session.flush()
-    requesting.submit_request(db_session, actor=owner, row=request, version=request.version_id)
+    request_services.submit_request(db_session, actor=owner, row=request, version=request.version_id)
     term = TERM._replace(years=7)
     services.set_term(db_session, actor=director, key=Disposable.PAYMENTS, term=term)
     clock.stop("2025-01-02T10:00")
     assert due.list_due_items(db_session, Disposable.PAYMENTS, term) == []
 
-    requesting.refuse_request(db_session, actor=director, row=request, version=request.version_id, note="Sen")
+    request_services.refuse_request(db_session, actor=director, row=request, version=request.version_id, note="Sen")
 
     build_signing_credentials(db_session, world.director, PASSWORD)
     page = as_user(world.director).get(f"{PATH}/rekvisitioner/gallra")

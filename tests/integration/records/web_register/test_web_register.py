@@ -16,7 +16,7 @@ from app.kernel.core.errors import DomainError
 from app.records.erasure.domain import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure.queries import list_exposures
-from app.records.exposure.services.checking import run_check
+from app.records.exposure.services.disclosure_check import run_check
 from app.records.web_register import queries
 from app.records.web_register.domain import PublicRow
 from tests.factories import meetings

@@ -13,7 +13,7 @@ from app.kernel.database import audit_log
 from app.reporting.annual_report import services
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.domain.disclosures import DEFICIT
-from app.reporting.annual_report.services import adopting, writing
+from app.reporting.annual_report.services import adoption, drafts
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
 from tests.integration.reporting.annual_report.test_statements import use_book
@@ -34,17 +34,17 @@ def get_section(document, key):
 
 def unlock(session, director, document):
     if document.state is DocumentState.PROPOSED:
-        adopting.reopen_document(session, actor=director, document_id=document.id)
+        adoption.reopen_document(session, actor=director, document_id=document.id)
 
 
 def save_or_confirm(session, director, document, key, text):
     document_args = {"actor": director, "document_id": document.id}
     if key == DEFICIT:
-        writing.explain_check(session, **document_args, key=key, text=text or document.explanations[key])
+        drafts.explain_check(session, **document_args, key=key, text=text or document.explanations[key])
     else:
         section = get_section(document, key)
         values = {"section_id": section.id, "version": section.version_id, "heading": section.heading}
-        writing.save_section(session, **document_args, **values, text=text or section.text, read_through=not text)
+        drafts.save_section(session, **document_args, **values, text=text or section.text, read_through=not text)
 
 
 def list_outdated(session, document):
@@ -77,7 +77,7 @@ def test_a_liability_and_a_gain_reopen_the_sections_that_deny_them(office, db_se
     document = make.create_written_document(db_session, world)
     make.write_section(db_session, world, document, "pledges", "Inga panter eller ansvarsförbindelser.")
     enter_liability(db_session, director, 0)
-    writing.choose_unit(db_session, actor=director, document_id=document.id, in_thousands=True)
+    drafts.choose_unit(db_session, actor=director, document_id=document.id, in_thousands=True)
     assert list_outdated(db_session, document) == []
 
     enter_liability(db_session, director, 250_000)
@@ -103,7 +103,7 @@ def test_a_correction_asks_about_the_texts_of_the_adopted_version(db_session, wo
     original = make.create_adopted_report(db_session, world)
     make.import_books(db_session, world, costs=950_000)
 
-    correction = writing.begin_correction(db_session, actor=director, document_id=original.id, reason="En faktura.")
+    correction = drafts.begin_correction(db_session, actor=director, document_id=original.id, reason="En faktura.")
 
     assert list_outdated(db_session, correction) == ["events", "balance"]
 
@@ -112,10 +112,10 @@ def test_every_text_is_asked_for_when_a_surplus_becomes_a_deficit(office, db_ses
     make.import_books(db_session, world)
     document = make.create_written_document(db_session, world)
     document_args = {"actor": director, "document_id": document.id}
-    own = writing.add_section(db_session, **document_args, heading="Tack", level=1, after_id=document.sections[0].id)
+    own = drafts.add_section(db_session, **document_args, heading="Tack", level=1, after_id=document.sections[0].id)
     make.write_section(db_session, world, document, "", "Årets överskott är {{resultat}}.")
     check = services.build_draft(db_session, document).checks[0]
-    writing.explain_check(db_session, **document_args, key=check.key, text="Det gör inget, för året gav överskott.")
+    drafts.explain_check(db_session, **document_args, key=check.key, text="Det gör inget, för året gav överskott.")
 
     make.import_books(db_session, world, costs=950_000)
     assert list_outdated(db_session, document) == [f"section:{own.id}", "balance"]
@@ -125,7 +125,7 @@ def test_every_text_is_asked_for_when_a_surplus_becomes_a_deficit(office, db_ses
     written = sum(bool(section.text) for section in document.sections) + 1
     assert len(list_outdated(db_session, document)) == written
     assert "Resultatet är nu negativt. Ändra förklaringen" in office.get(ANSWERS).words
-    writing.explain_check(db_session, **document_args, key=check.key, text="Det gör inget.")
+    drafts.explain_check(db_session, **document_args, key=check.key, text="Det gör inget.")
     assert len(list_outdated(db_session, document)) == written - 1
 
 
@@ -152,14 +152,14 @@ def test_a_correction_remembers_the_figures_of_an_own_section(db_session, world,
     make.import_books(db_session, world)
     original = make.create_written_document(db_session, world)
     document_args = {"actor": director, "document_id": original.id}
-    writing.add_section(db_session, **document_args, heading="Tack", level=1, after_id=original.sections[0].id)
+    drafts.add_section(db_session, **document_args, heading="Tack", level=1, after_id=original.sections[0].id)
     make.write_section(db_session, world, original, "", "Kostnaderna var låga, {{kostnader}}.")
-    adopting.freeze_document(db_session, **document_args)
+    adoption.freeze_document(db_session, **document_args)
     make.place_on_agenda(db_session, world, original)
     make.decide(db_session, original)
     make.import_books(db_session, world, costs=950_000)
 
-    correction = writing.begin_correction(db_session, **document_args, reason="En faktura.")
+    correction = drafts.begin_correction(db_session, **document_args, reason="En faktura.")
 
     assert list_outdated(db_session, correction) == [f"section:{get_section(correction, '').id}", "balance"]
 
@@ -202,8 +202,8 @@ def test_no_text_is_locked_with_other_figures_than_it_was_confirmed_for(db_sessi
             doubted = {key for key in list_printed() if confirmed_for[key] != get_facts(key)}
             assert set(list_outdated(db_session, document)) == doubted
             if doubted:
-                assert refusal(adopting.freeze_document, document) == "flawed"
-            adopting.freeze_document(db_session, **document_args, confirms_texts=bool(doubted))
+                assert refusal(adoption.freeze_document, document) == "flawed"
+            adoption.freeze_document(db_session, **document_args, confirms_texts=bool(doubted))
             confirmed_for |= {key: get_facts(key) for key in doubted}
             outcomes.add(bool(doubted))
     assert seed or outcomes == {False, True}

@@ -16,7 +16,7 @@ from app.records.archive.services import papers
 from app.reporting.annual_report import documents, domain, queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.queries import contents as content_queries
-from app.reporting.annual_report.services import adopting, audits, contents, sending, writing
+from app.reporting.annual_report.services import adoption, audits, contents, dispatch, drafts
 from tests.factories import people, reports
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
@@ -65,7 +65,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     at = {"actor": director, "document_id": document.id}
     assert refusal(contents.order_annexes, document, order=["annex-1"]) == "other_order"
 
-    adopting.freeze_document(db_session, **at)
+    adoption.freeze_document(db_session, **at)
     assert refusal(contents.remove_picture, document, picture_id=document.pictures[0].id) == "frozen"
     make.place_on_agenda(db_session, world, document)
     make.decide(db_session, document)
@@ -83,10 +83,10 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     archived = papers.list_bundles(db_session, 2017)[-1].papers[0].others
     assert [other.name for other in archived][-3:] == ["bild-1", "bild-2", "bild-3"]
 
-    corrected = writing.begin_correction(db_session, **at, reason="Fel siffra.")
+    corrected = drafts.begin_correction(db_session, **at, reason="Fel siffra.")
     assert services.load_paper(db_session, corrected).annexes == paper.annexes
     assert services.load_paper(db_session, corrected).cover == paper.cover
-    following = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
+    following = drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
     assert following.pictures == []
     assert services.load_paper(db_session, following).annexes[0].parts == ("Hundra kom.",)
 
@@ -94,7 +94,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     assert refusal(contents.add_annex, corrected, heading=" ") == "no_heading"
     undescribed = {"file": services.Upload("a.png", build_png("red")), "alt_text": " ", "section_id": None}
     assert refusal(contents.add_picture, corrected, **undescribed) == "no_alt_text"
-    writing.remove_section(db_session, **at, section_id=corrected.sections[-1].id)
+    drafts.remove_section(db_session, **at, section_id=corrected.sections[-1].id)
     db_session.flush()
     assert (corrected.annexes, len(corrected.pictures)) == (["initiatives"], 1)
     contents.remove_picture(db_session, **at, picture_id=corrected.pictures[0].id)
@@ -105,13 +105,13 @@ def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
     db_session, world, director, refusal, monkeypatch
 ):
     monkeypatch.setattr(domain, "MAX_PICTURES", 1)
-    document = writing.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    document = drafts.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
     at = {"actor": director, "document_id": document.id}
     picture = {"file": services.Upload("a.png", build_png("red")), "alt_text": "Röd"}
     contents.add_picture(db_session, **at, **picture, section_id=document.sections[0].id)
 
     assert refusal(contents.add_picture, document, **picture, section_id=None) == "many_pictures"
-    writing.discard_draft(db_session, **at)
+    drafts.discard_draft(db_session, **at)
     db_session.flush()
 
 
@@ -151,11 +151,11 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     office.post(f"{REPORT}/revisionsberattelse/{document.audits[1].file_id}/ta-bort")
     db_session.expire_all()
     member = world.members[0]
-    recipients = [sending.Recipient("K", "k@k.example", member.id)]
+    recipients = [dispatch.Recipient("K", "k@k.example", member.id)]
     assert "Kommunerna.pdf, sidan 1: personnummer" in office.get(f"{REPORT}/skicka").words
-    assert refusal(sending.send_document, document, recipients=recipients) == "audit_not_sendable"
-    sending.send_document(db_session, **at, recipients=recipients, release_reason="Medlemmarna ska ha originalet.")
-    sending.set_published(db_session, **at, public=True)
+    assert refusal(dispatch.send_document, document, recipients=recipients) == "audit_not_sendable"
+    dispatch.send_document(db_session, **at, recipients=recipients, release_reason="Medlemmarna ska ha originalet.")
+    dispatch.set_published(db_session, **at, public=True)
 
     assert [report.auditor for report in document.audits] == ["Staten", "Kommunerna"]
     assert [file["filename"] for file in outbox()[-1].attachments[1:]] == [*("Staten.pdf", "Kommunerna.pdf")]
@@ -169,14 +169,14 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     office.post(release, data={"release_reason": "Ett påhittat nummer."})
     assert [path in visitor.get("/arsredovisningar").text for path in paths] == [True, True]
 
-    answer = sending.DischargeAnswer(TODAY, granted=True)
-    sending.record_discharge(db_session, **at, member_id=member.id, answer=answer)
+    answer = dispatch.DischargeAnswer(TODAY, granted=True)
+    dispatch.record_discharge(db_session, **at, member_id=member.id, answer=answer)
     assert refusal(audits.remove_audit, document, file_id=ids[0]) == "audit_stays"
     audits.register_audit_report(db_session, **at, auditor="Regionen", day=TODAY, file=make.AUDIT)
     assert refusal(audits.publish_audit, document, file_id=0) == "audit_came"
     assert [bool(report.published_on) for report in document.audits] == [True, True, False]
     assert {row.sent_on for row in queries.list_discharge_rows(db_session, 2016)} == {None}
-    sending.set_published(db_session, **at, public=False)
+    dispatch.set_published(db_session, **at, public=False)
     assert [visitor.get(path).status_code for path in paths] == [404, 404]
 
 
@@ -184,7 +184,7 @@ def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_s
     initiative = reports.create_initiative(db_session, director, "Bron", year=2016, summary="Kort.")
     accepted = reports.send_report(db_session, director, initiative, accept=True)
     unaccepted = reports.send_report(db_session, director, initiative)
-    document = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    document = drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
     path = f"{REPORT}/insatser/{initiative.id}"
 
     (page,) = services.build_draft(db_session, document).pages

@@ -6,7 +6,7 @@ from app.funding.ledger.domain import Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import UNALLOCATED
 from app.kernel.database import audit_log
 from app.reporting.annual_report.domain import DocumentState, PaperKind, commitments
-from app.reporting.annual_report.services import adopting, writing
+from app.reporting.annual_report.services import adoption, drafts
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
 from tests.integration.reporting.annual_report.test_statements import use_book
@@ -16,14 +16,14 @@ LOCK, ANSWERS = f"{REPORT}/las", f"{REPORT}/avvikelser"
 
 def begin_from_last_year(session, world, director):
     earlier = make.create_written_document(session, world, year=2015)
-    return earlier, writing.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    return earlier, drafts.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=2016)
 
 
 def test_last_years_texts_are_shown_and_confirmed_with_one_tick(office, db_session, world, director, refusal):
     make.import_books(db_session, world)
     _, document = begin_from_last_year(db_session, world, director)
     carried = [section for section in document.sections if section.from_year]
-    assert refusal(adopting.freeze_document, document) == "flawed"
+    assert refusal(adoption.freeze_document, document) == "flawed"
 
     page = office.get(LOCK)
     assert "Om förväntad utveckling 2016." in page.words
@@ -43,7 +43,7 @@ def test_a_deficit_is_answered_and_last_years_words_on_it_are_opened(office, db_
     assert "negativt för 2016 (−50 000 kr)" in office.get(LOCK).words
 
     office.post(ANSWERS, data=office.get(ANSWERS).form() | {"text": "Det regleras {{ar.nasta}}."})
-    assert refusal(adopting.freeze_document, document, confirms_texts=True) == "flawed"
+    assert refusal(adoption.freeze_document, document, confirms_texts=True) == "flawed"
     make.write_section(db_session, world, document, "balance", "Det blev {{balanskravsresultat}}.")
     assert office.post(LOCK, data=office.get(LOCK).form() | {"confirms_texts": "y"}).status_code == 303
 

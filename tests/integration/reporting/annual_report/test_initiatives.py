@@ -15,7 +15,7 @@ from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import PaperKind
-from app.reporting.annual_report.services import adopting, writing
+from app.reporting.annual_report.services import adoption, drafts
 from app.reporting.goals import queries as goal_queries
 from app.reporting.goals.queries import build_goals_table
 from tests.factories import year_documents as make
@@ -119,7 +119,7 @@ def test_a_document_locked_without_awaited_goals_changes_only_when_a_report_come
     make.import_books(db_session, world)
     initiative = create_initiative(db_session, director, "Bron", year=2016)
     document = make.create_written_document(db_session, world)
-    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    adoption.freeze_document(db_session, actor=director, document_id=document.id)
     paper, key = queries.load_frozen_paper(document), f"goals-awaited-{initiative.id}"
     assert key in {table.key for table in iter_tables(paper.annexes)}
     annexes = tuple(
@@ -156,7 +156,7 @@ def test_a_rewritten_description_follows_to_the_next_year_unreviewed(db_session,
     edits = {"description": "Kansliets beskrivning.", "events": "Det hände 2016."}
     make.create_written_document(db_session, world).initiative_reviews = {str(initiative.id): {"edits": edits}}
 
-    following = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
+    following = drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
 
     (page,) = services.build_draft(db_session, following).pages
     assert (page.offered_texts["description"], page.offered_texts["events"]) == (edits["description"], "")
@@ -184,7 +184,7 @@ def test_other_rows_for_a_grant_are_no_change_in_a_document_of_edition_3(
 ):
     make.import_books(db_session, world)
     document = make.create_written_document(db_session, world)
-    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    adoption.freeze_document(db_session, actor=director, document_id=document.id)
     paper = queries.load_frozen_paper(document)
     chapters = tuple(map(with_another_cost, paper.chapters))
     assert chapters != paper.chapters

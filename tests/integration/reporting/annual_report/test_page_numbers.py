@@ -12,7 +12,7 @@ from pypdf import PdfReader
 from app.documents.files import services as files
 from app.documents.pdf import libreoffice
 from app.funding.figures.documents import list_contents
-from app.funding.figures.services import paging
+from app.funding.figures.services import contents_pages
 from app.kernel.database import db, engines
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT
@@ -65,7 +65,7 @@ def test_others_can_write_during_the_conversion_and_a_failed_one_gives_no_number
         return []
 
     monkeypatch.setattr(libreoffice, "find_executable", lambda: "soffice")
-    monkeypatch.setattr(paging, "read_page_numbers", write_meanwhile)
+    monkeypatch.setattr(contents_pages, "read_page_numbers", write_meanwhile)
 
     document = lock(office, db_session, world)
 

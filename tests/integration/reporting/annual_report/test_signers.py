@@ -10,9 +10,9 @@ from app.documents.signed_papers.domain import Outcome
 from app.documents.signed_papers.models import PaperCheck
 from app.kernel.core.actor import Role
 from app.kernel.jobs import worker
-from app.meetings.minutes.services.attendance import RosterMark, set_attendance
+from app.meetings.minutes.services.attendance.roll_call import RosterMark, set_attendance
 from app.reporting.annual_report import notifications, queries
-from app.reporting.annual_report.services import signing
+from app.reporting.annual_report.services import signatures
 from tests.factories import board, cycle
 from tests.factories import year_documents as make
 
@@ -22,7 +22,7 @@ SIGNED = f"Skrev under {ADOPTED_ON} på papper"
 
 def sign(session, director, document, users):
     person_ids = [user.person_id for user in users]
-    signing.sign_on_paper(
+    signatures.sign_on_paper(
         session, actor=director, document_id=document.id, person_ids=person_ids, day=ADOPTED_ON, file=make.SCAN
     )
 
@@ -110,7 +110,7 @@ def test_a_serving_substitute_signs_in_the_regulars_place(db_session, world, dir
     sign(db_session, director, document, [substitute])
 
     assert read_lines(document.final)[4:] == [(substitute.name, "Tjänstgörande ersättare", SIGNED)]
-    assert signing.verify_signatures(db_session)[0].findings == ()
+    assert signatures.verify_signatures(db_session)[0].findings == ()
 
 
 @pytest.mark.parametrize(("outcome", "confirmed_by"), [(Outcome.PARTLY, ""), (Outcome.DIFFERS, "Eva Ek")])

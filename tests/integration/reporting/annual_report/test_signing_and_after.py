@@ -18,7 +18,7 @@ from app.records.archive import services as exporting
 from app.records.archive.services.papers import list_bundles
 from app.reporting.annual_report import notifications, queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
-from app.reporting.annual_report.services import adopting, audits, sending, signing, writing
+from app.reporting.annual_report.services import adoption, audits, dispatch, drafts, signatures
 from tests.factories import year_documents as make
 from tests.factories.leaving import list_handover_links
 from tests.factories.people import PASSWORD
@@ -82,20 +82,20 @@ def test_paper_signatures_and_excuses_are_validated_and_can_be_undone(office, db
         ({"day": date(2017, 2, 14)}, "day_outside"),
         ({"file": services.Upload("a.txt", b"Bo")}, "not_scan"),
     ):
-        assert refusal(signing.sign_on_paper, document, **paper | wrong) == code
-    assert refusal(signing.excuse_signer, document, person_id=ids[0], reason=" ") == "no_reason"
+        assert refusal(signatures.sign_on_paper, document, **paper | wrong) == code
+    assert refusal(signatures.excuse_signer, document, person_id=ids[0], reason=" ") == "no_reason"
     for person_id in ids[:4]:
-        signing.excuse_signer(db_session, actor=director, document_id=document.id, person_id=person_id, reason="x")
-    assert refusal(signing.excuse_signer, document, person_id=ids[4], reason="x") == "nobody_signs"
-    assert refusal(sending.send_document, document, recipients=[]) == "not_final"
+        signatures.excuse_signer(db_session, actor=director, document_id=document.id, person_id=person_id, reason="x")
+    assert refusal(signatures.excuse_signer, document, person_id=ids[4], reason="x") == "nobody_signs"
+    assert refusal(dispatch.send_document, document, recipients=[]) == "not_final"
     assert refusal(audits.register_audit_report, document, **BY_AUDITOR) == "not_signed"
-    assert refusal(sending.remove_discharge, document, member_id=1) == "not_audited"
+    assert refusal(dispatch.remove_discharge, document, member_id=1) == "not_audited"
     office.post(f"{REPORT}/underskrifter/{document.signatures[0].id}/ta-bort")
     assert "underskrift av Bo Almqvist och Mats Lundvall" in office.get(REPORT).words
     db_session.expire_all()
     make.sign_on_paper(db_session, world, document, slice(None))
     noted = document.signatures[0].id
-    assert refusal(signing.remove_recorded_signature, document, signature_id=noted) == "signature_stays"
+    assert refusal(signatures.remove_recorded_signature, document, signature_id=noted) == "signature_stays"
 
 
 @pytest.mark.both_databases
@@ -183,13 +183,13 @@ def test_changed_books_are_flagged_and_correction_repeats_whole_workflow(
     office, browser_of, db_session, world, refusal, outbox
 ):
     old = make.create_signed_report(db_session, world)
-    to = [sending.Recipient("Revisorn", "revisor@example.org")]
-    sending.send_document(db_session, actor=make.office(world), document_id=old.id, recipients=to)
+    to = [dispatch.Recipient("Revisorn", "revisor@example.org")]
+    dispatch.send_document(db_session, actor=make.office(world), document_id=old.id, recipients=to)
     make.import_books(db_session, world, costs=925_000)
     for path in ("/aret/2016", "/aret/2016/revision", REPORT, f"{REPORT}/text"):
         page_text = office.get(path).words.replace("\u00a0", " ")
         assert "Årets resultat: 100 000 kr i dokumentet, 75 000 kr i dag." in page_text
-    assert refusal(writing.begin_correction, old, reason=" ") == "no_cause"
+    assert refusal(drafts.begin_correction, old, reason=" ") == "no_cause"
     form = office.get(f"{REPORT}/ratta").form() | {"reason": "En faktura saknades"}
     for _ in range(2):
         office.post(f"{REPORT}/ratta", data=form)
@@ -201,18 +201,18 @@ def test_changed_books_are_flagged_and_correction_repeats_whole_workflow(
     db_session.expire_all()
     new = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
     assert calendar.find_duty_done(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
-    assert refusal(sending.set_published, old, public=True) == "replaced"
-    assert refusal(writing.begin_correction, new, reason="Igen") == "not_adopted"
-    assert refusal(writing.discard_draft, new) == "has_case"
+    assert refusal(dispatch.set_published, old, public=True) == "replaced"
+    assert refusal(drafts.begin_correction, new, reason="Igen") == "not_adopted"
+    assert refusal(drafts.discard_draft, new) == "has_case"
 
-    adopting.freeze_document(db_session, actor=make.office(world), document_id=new.id, confirms_texts=True)
-    (matter,) = adopting.list_waiting_matters(db_session)
+    adoption.freeze_document(db_session, actor=make.office(world), document_id=new.id, confirms_texts=True)
+    (matter,) = adoption.list_waiting_matters(db_session)
     assert (why in matter.background, "ersätta" in matter.ruling.clauses[-1]) == (True, True)
     make.decide(db_session, old, label="§ 8")
     make.decide(db_session, new, label="§ 9")
     make.sign_on_paper(db_session, world, new, slice(None))
     assert new.final.data["lage"].endswith("Ersätter den version som fastställdes i § 7 den 15 februari 2017")
-    sending.send_document(db_session, actor=make.office(world), document_id=new.id, recipients=to)
+    dispatch.send_document(db_session, actor=make.office(world), document_id=new.id, recipients=to)
     assert outbox()[-1].heading.startswith("Rättad årsredovisning 2016")
     assert "i dokumentet" not in office.get("/aret/2016").words
     assert (old.paragraph_label, old.state) == ("§ 7", DocumentState.SIGNED)
@@ -227,19 +227,19 @@ def create_report_discharged_by(session, world, members):
     at = {"actor": make.office(world), "document_id": document.id}
     audits.register_audit_report(session, **at, **BY_AUDITOR)
     for member in members:
-        answer = sending.DischargeAnswer(TODAY, granted=True, extract=make.SCAN)
-        sending.record_discharge(session, **at, member_id=member.id, answer=answer)
+        answer = dispatch.DischargeAnswer(TODAY, granted=True, extract=make.SCAN)
+        dispatch.record_discharge(session, **at, member_id=member.id, answer=answer)
     return document
 
 
 def test_rule_f25_a_member_that_joined_later_is_not_waited_for(office, db_session, world, refusal):
     document, late = (create_report_discharged_by(db_session, world, world.members[:-1]), world.members[-1])
-    assert refusal(writing.begin_correction, document, reason="Fel") == "answered"
-    sending.close_fully_answered_documents(db_session)
+    assert refusal(drafts.begin_correction, document, reason="Fel") == "answered"
+    dispatch.close_fully_answered_documents(db_session)
     assert document.state is DocumentState.AUDITED
     page = f"/forbundet/medlemmar/{late.id}"
     office.post(page, data=office.get(page).form() | {"joined_on": "2017-01-01"})
-    sending.close_fully_answered_documents(db_session)
+    dispatch.close_fully_answered_documents(db_session)
     assert document.state is DocumentState.CLOSED
 
 
@@ -247,8 +247,8 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(office, new_clien
     document = create_report_discharged_by(db_session, world, world.members[:1])
     make_pdfs(db_session, list_bundles(db_session, 2017))
     pdf, at = (queries.find_sealed_export(db_session, document).file_version, {"document_id": document.id})
-    to = [sending.Recipient(member.name, "r@medlem.example", member.id) for member in world.members[:2]]
-    sending.send_document(db_session, actor=make.office(world), **at, recipients=to)
+    to = [dispatch.Recipient(member.name, "r@medlem.example", member.id) for member in world.members[:2]]
+    dispatch.send_document(db_session, actor=make.office(world), **at, recipients=to)
     office.post(f"{REPORT}/publicera", data={"public": "yes"})
     first, second = [email for email in outbox() if "och revisionsberättelse" in email.heading]
     assert first.attachments[0]["sha256"] == pdf.sha256
@@ -269,12 +269,12 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(office, new_clien
 
 def test_rule_f22_verifying_finds_a_signature_of_other_bytes(db_session, world):
     document = make.create_signed_report(db_session, world)
-    assert signing.verify_signatures(db_session)[0].findings == ()
+    assert signatures.verify_signatures(db_session)[0].findings == ()
     document.signatures[0].sha256 = "0" * 64
-    (finding,) = signing.verify_signatures(db_session)[0].findings
+    (finding,) = signatures.verify_signatures(db_session)[0].findings
     assert finding.sentence == "Årsredovisning 2016 har inte den fil som fastställdes."
     document.signatures[0].sha256, document.signatures[0].name = (document.frozen.sha256, "Någon Annan")
-    assert "andra underskrifter" in signing.verify_signatures(db_session)[0].findings[0].sentence
+    assert "andra underskrifter" in signatures.verify_signatures(db_session)[0].findings[0].sentence
 
 
 def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world):
@@ -290,7 +290,7 @@ def test_an_unsigned_report_is_corrected_too(db_session, world, director):
     at = {"document_id": make.create_adopted_report(db_session, world).id, "reason": "Fel i not 2"}
     matter = find_matter(db_session, queries.get_document(db_session, at["document_id"]).case_id)
     assert (len(matter.list_effects()), "skapa en rättad version" in matter.remedy) == (1, True)
-    correction = writing.begin_correction(db_session, actor=director, **at)
+    correction = drafts.begin_correction(db_session, actor=director, **at)
     assert matter.list_effects() == []
     assert queries.find_document(db_session, PaperKind.ANNUAL, 2016) is correction
     assert notifications.list_awaited(db_session, TODAY) == []
@@ -298,15 +298,15 @@ def test_an_unsigned_report_is_corrected_too(db_session, world, director):
 
 def test_verifying_passes_a_report_that_waits_for_its_signatures(db_session, world):
     make.create_adopted_report(db_session, world)
-    assert signing.verify_signatures(db_session)[0].findings == ()
+    assert signatures.verify_signatures(db_session)[0].findings == ()
 
 
 def test_replacing_audit_report_resets_sent_dates(db_session, world, director):
     document = make.create_signed_report(db_session, world)
     at = {"actor": director, "document_id": document.id}
     audits.register_audit_report(db_session, **BY_AUDITOR, **at)
-    to = sending.Recipient("Kommunen", "kommun@klubba.example", world.members[0].id)
-    sending.send_document(db_session, recipients=[to], **at)
+    to = dispatch.Recipient("Kommunen", "kommun@klubba.example", world.members[0].id)
+    dispatch.send_document(db_session, recipients=[to], **at)
     assert [
         discharge.sent_on for discharge in queries.list_discharge_rows(db_session, document.year) if discharge.sent_on
     ]
@@ -332,8 +332,8 @@ def test_audit_date_can_change_and_discharge_can_be_removed(db_session, world, d
     assert refusal(audits.publish_audit, document, file_id=first) == "not_published"
     assert [(report.auditor, report.published_on) for report in document.audits] == [("Bo Ek", None)]
     member = {"actor": director, "document_id": document.id, "member_id": world.members[0].id}
-    sending.record_discharge(db_session, answer=sending.DischargeAnswer(later, granted=True), **member)
-    sending.remove_discharge(db_session, **member)
+    dispatch.record_discharge(db_session, answer=dispatch.DischargeAnswer(later, granted=True), **member)
+    dispatch.remove_discharge(db_session, **member)
     assert (document.state, document.discharges) == (DocumentState.AUDITED, [])
 
 

@@ -10,7 +10,7 @@ from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, checks
 from app.funding.figures.domain.exhibits import iter_tables
 from app.reporting.annual_report import queries, services
-from app.reporting.annual_report.services import adopting, writing
+from app.reporting.annual_report.services import adoption, drafts
 from tests.factories import year_documents as make
 from tests.factories.books import sie
 from tests.factories.statements import get_row_texts
@@ -34,20 +34,20 @@ def test_tkr_is_frozen_with_the_document_and_inherited(office, db_session, world
     make.import_books(db_session, world)
     document = make.create_written_document(db_session, world)
     office.post(f"{REPORT}/enhet", data={"unit": "tkr"})
-    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    adoption.freeze_document(db_session, actor=director, document_id=document.id)
 
     frozen = [*iter_tables(queries.load_frozen_paper(document).chapters)]
     assert get_row_texts(frozen, "balance_requirement.total") == ["100", "–"]
     assert {table.columns[0] for table in frozen if table.key != "board"} == {"Belopp i tkr"}
     assert services.find_changes_since_freeze(db_session, document) is None
-    assert refusal(writing.choose_unit, document, in_thousands=False) == "frozen"
-    assert writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands
+    assert refusal(drafts.choose_unit, document, in_thousands=False) == "frozen"
+    assert drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands
 
 
 def test_a_locked_delarsrapport_is_compared_with_the_books_of_its_own_period(db_session, world, director):
     make.import_books(db_session, world, month=8)
     document = make.create_written_document(db_session, world, PaperKind.INTERIM)
-    adopting.freeze_document(db_session, actor=director, document_id=document.id)
+    adoption.freeze_document(db_session, actor=director, document_id=document.id)
 
     make.import_books(db_session, world, month=10, costs=950_000)
     assert statements.list_outdated_documents(db_session, 2016) == []

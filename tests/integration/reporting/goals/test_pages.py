@@ -15,7 +15,7 @@ from app.finance.books.domain import AccountChart
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import outside
-from app.funding.applications.domain.tailoring import Rhythm
+from app.funding.applications.domain.call_form import Rhythm
 from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
 from app.funding.reports.queries.sheets import build_sheet
@@ -24,7 +24,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.reporting.annual_report import services as year_documents
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
-from app.reporting.annual_report.services import writing
+from app.reporting.annual_report.services import drafts
 from app.reporting.goals import queries
 from app.reporting.goals.domain import GoalDocument
 from app.reporting.goals.domain.examples import ExampleState
@@ -80,7 +80,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(client, new_cli
     assert "är slutliga" in send(f"{plan}/resultat", comment="Annat").words
     assert "index är 100 (1 av 1 mått)" in client.get(f"{YEAR}/jamstalldhet").words
     assert "Kön var lång." in read_document_xml(client.get(f"{YEAR}/styrkort.docx"))
-    report = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    report = drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
     report.annexes = ["scorecard"]
     (annex,) = year_documents.build_draft(db_session, report).annexed
     assert annex.parts[-1] == "- **Alla har en plan:** Kön var lång."
@@ -397,7 +397,7 @@ def test_a_file_that_was_left_unsaved_goes_when_the_next_is_read(db_session, dir
 
 def test_a_goals_comment_is_printed_once_when_both_goal_documents_are_annexed(send, db_session, director):
     send(f"{add_goal(send, db_session, 'Plan finns', 'yes')}/resultat", result="Nej", comment="Kön var lång.")
-    report = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    report = drafts.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
     report.annexes = [AnnexKind.SCORECARD, AnnexKind.SOCIAL]
 
     scorecard, *social = year_documents.build_draft(db_session, report).annexed

@@ -3,9 +3,9 @@
 from dataclasses import replace
 from datetime import date
 
-from app.finance.budget.domain.sharing import Basis, list_members_needing_key
+from app.finance.budget.domain.contribution_shares import Basis, list_members_needing_key
 from app.finance.budget.queries import list_members
-from app.finance.budget.services import contributing
+from app.finance.budget.services import contributions
 from app.finance.statements.domain import PaperKind
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain.goals import GoalVerdict
@@ -54,7 +54,7 @@ def test_equity_at_half_year_is_a_share_of_the_years_contributions(office, db_se
     office.post(f"{YEAR}/nytt", data=office.get(f"{YEAR}/nytt").form() | goal)
     make.import_books(db_session, world, month=6, day=30)
     keys = {member.id: 1_000 for member in list_members_needing_key(list_members(db_session, 2016))}
-    contributing.split_contributions(
+    contributions.split_contributions(
         db_session, actor=director, year=2016, version=0, ore=2_000_000_00, basis=Basis.INHABITANTS, keys=keys
     )
 

@@ -13,7 +13,8 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.reporting.surveys import queries, services
 from app.reporting.surveys.domain import SurveyEvent, catalogue
-from app.reporting.surveys.services import answering, designing
+from app.reporting.surveys.services import answers as answer_services
+from app.reporting.surveys.services import questionnaire
 from tests.factories import surveys
 from tests.factories.reports import create_initiative
 from tests.factories.surveys import FIRST, build_link_path, build_survey_path
@@ -135,11 +136,11 @@ def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, di
 def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, link):
     other = surveys.create_draft_survey(db_session, director, 2018)
     counts = {"men": {"sheets": [2], FIRST.key: [0, 0, 0, 0, 1, 1]}}
-    bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)
+    bundle = answer_services.add_bundle(db_session, actor=director, link=link, counts=counts)
     db_session.commit()
 
     for row, remove in (
-        (bundle, partial(answering.remove_bundle, bundle=bundle)),
+        (bundle, partial(answer_services.remove_bundle, bundle=bundle)),
         (other, partial(services.remove_link, link=other)),
     ):
         db_session.execute(row.__table__.delete().where(row.__table__.c.id == row.id))
@@ -188,7 +189,7 @@ def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(db_
 
     assert link.survey.questions[0] == replace(FIRST, positive=3)
     with pytest.raises(DomainError, match="not_draft"):
-        designing.save_question(
+        questionnaire.save_question(
             db_session,
             actor=director,
             survey=link.survey,

@@ -9,7 +9,7 @@ from app.kernel.database import audit_log
 from app.reporting.indicators import queries as indicators
 from app.reporting.indicators.domain import Share
 from app.reporting.surveys import queries, services
-from app.reporting.surveys.services import answering
+from app.reporting.surveys.services import answers
 from tests.factories import surveys
 from tests.factories.surveys import FIRST
 
@@ -19,7 +19,7 @@ ANSWER = {FIRST.key: "5", "kon": "women"}
 def answer_by_service(session, link, times, place=5):
     for number in range(times):
         chosen, ticket = {FIRST.key: place}, f"{place}-{number}"
-        answering.record_answers(session, code=link.code, gender=Gender.WOMEN, chosen=chosen, ticket=ticket)
+        answers.record_answers(session, code=link.code, gender=Gender.WOMEN, chosen=chosen, ticket=ticket)
 
 
 def read_result(session):
@@ -72,7 +72,7 @@ def test_a_link_stops_at_the_offices_ceiling_and_can_be_left_out_after_the_closi
         client.post(f"{page}/uteslut", data=form)
         db_session.expire_all()
         entries = audit_log.list_entries(db_session, link.survey)
-        answering.leave_out_link(db_session, actor=director, link=link, is_left_out=link.left_out_on is not None)
+        answers.leave_out_link(db_session, actor=director, link=link, is_left_out=link.left_out_on is not None)
         assert audit_log.list_entries(db_session, link.survey) == entries
         assert read_result(db_session) == expected
 
@@ -82,8 +82,8 @@ def test_a_bundle_after_the_closing_does_not_uncover_a_single_answer(db_session,
     surveys.close_survey(db_session, director, link)
     counts = {"women": {"sheets": [10], FIRST.key: [0, 0, 0, 0, 0, 10]}}
 
-    bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)
+    bundle = answers.add_bundle(db_session, actor=director, link=link, counts=counts)
     assert read_result(db_session) == Share(10, 10)
 
-    answering.remove_bundle(db_session, actor=director, bundle=bundle)
+    answers.remove_bundle(db_session, actor=director, bundle=bundle)
     assert read_result(db_session) is None

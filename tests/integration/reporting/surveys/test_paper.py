@@ -13,7 +13,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.reporting.surveys import queries, services
 from app.reporting.surveys.domain import SurveyEvent
-from app.reporting.surveys.services import answering
+from app.reporting.surveys.services import answers
 from tests.factories import surveys
 from tests.factories.surveys import FIRST, YES_OR_NO, build_link_path
 
@@ -149,7 +149,7 @@ def test_bundles_are_typed_between_opening_and_publishing(db_session, client, di
     ten_of_each = TYPED | {"women-sheets-0": "10", "men-sheets-0": "10"}
     assert submit_form(client, new, ten_of_each).status_code == 303
     with pytest.raises(DomainError, match=r"survey\.counts"):
-        answering.add_bundle(db_session, actor=director, link=link, counts={"men": {"x": [1]}})
+        answers.add_bundle(db_session, actor=director, link=link, counts={"men": {"x": [1]}})
 
 
 def test_a_bundle_without_ticks_is_refused_and_one_like_the_last_is_pointed_out(client, link):

@@ -10,9 +10,9 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.reporting.annual_report.domain import PaperKind
-from app.reporting.annual_report.services import writing
+from app.reporting.annual_report.services import drafts
 from app.site.dashboard.queries import list_year_activities
 from tests.factories import cycle, meetings, year_documents
 from tests.factories.people import create_world
@@ -59,8 +59,8 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
 def test_the_log_names_the_document_and_the_file(db_session, clock):
     world = create_world(db_session)
     actor = cycle.office(world)
-    draft = writing.create_document(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
-    writing.discard_draft(db_session, actor=actor, document_id=draft.id)
+    draft = drafts.create_document(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
+    drafts.discard_draft(db_session, actor=actor, document_id=draft.id)
     year_documents.import_books(db_session, world)
     year_documents.create_written_document(db_session, world)
 

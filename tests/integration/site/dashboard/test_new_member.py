@@ -9,7 +9,7 @@ from app.association.organisation.domain import REGULAR_SEATS
 from app.association.organisation.queries.seats import list_person_seats, list_seats_on
 from app.association.organisation.queries.tasks import list_tasks
 from app.association.organisation.services.board_size import confirm_board_seats
-from app.association.organisation.services.stepping_in import propose_substitute, step_in
+from app.association.organisation.services.seat_takeover import propose_substitute, step_in
 from app.association.organisation.services.terms import end_seat
 from app.decisions.circulation.domain import Audience
 from app.decisions.circulation.queries import map_recipients

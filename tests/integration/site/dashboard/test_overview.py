@@ -21,7 +21,7 @@ from app.kernel.health import heartbeat
 from app.kernel.health.heartbeat import HeartbeatSource
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from tests.conftest import Clock, SignIn
 from tests.factories import meetings as make
 from tests.factories import people as factory

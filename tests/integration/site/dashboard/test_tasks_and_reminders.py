@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.association.reminders.services import list_awaited_states
-from app.funding.payments.services import requesting
+from app.funding.payments.services import requests
 from app.funding.reports import services as reports
 from app.kernel.core import clock as klubba_clock
 from app.kernel.core.actor import Role
@@ -48,14 +48,14 @@ def return_first_report(cashier):
 
 
 def test_an_approval_is_due_five_days_after_the_check(cashier):
-    request = cashier.step(requesting.mark_request_checked, cashier.send())
+    request = cashier.step(requests.mark_request_checked, cashier.send())
 
     assert list_task_days(cashier.session, cashier.director, request.place) == [date(2017, 4, 8)]
     assert list_reminder_days(cashier.session, request.place) == [date(2017, 4, 8)]
 
 
 def test_a_returned_request_is_due_after_two_weeks_unless_a_late_report_stops_it(cashier):
-    request = cashier.step(requesting.return_request, cashier.send(), note="Bifoga underlag.")
+    request = cashier.step(requests.return_request, cashier.send(), note="Bifoga underlag.")
     owner = actor_for(cashier.owner_login, (Role.APPLICANT, None))
 
     assert list_task_days(cashier.session, owner, request.place) == [date(2017, 4, 17)]
@@ -67,7 +67,7 @@ def test_a_returned_request_is_due_after_two_weeks_unless_a_late_report_stops_it
 
 @pytest.mark.both_databases
 def test_a_returned_report_that_stops_a_payment_is_in_the_offices_tasks(cashier):
-    request = cashier.step(requesting.mark_request_checked, cashier.send())
+    request = cashier.step(requests.mark_request_checked, cashier.send())
     cashier.clock.stop("2017-12-01T12:00")
     report = return_first_report(cashier)
 
@@ -77,7 +77,7 @@ def test_a_returned_report_that_stops_a_payment_is_in_the_offices_tasks(cashier)
 
 def test_only_a_colleague_waits_for_an_approval(db_session, clock, as_user):
     cashier = Cashier(db_session, clock)
-    request = cashier.step(requesting.mark_request_checked, cashier.send())
+    request = cashier.step(requests.mark_request_checked, cashier.send())
     link = f"//main//a[@href='{request.place}']"
 
     assert len(as_user(cashier.world.administrator).get(WAITING).tree.xpath(link)) == 1

@@ -5,8 +5,8 @@ import re
 from app.association.reminders.services import send_due_reminders
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import ReplyAnswer
-from app.meetings.agenda.services import replying
-from app.meetings.minutes.services import freezing
+from app.meetings.agenda.services.summons import replies
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, meetings
 
 PAGE = "/oversikt/vantar-pa-andra"
@@ -17,7 +17,7 @@ def test_those_who_have_not_answered_a_summons_are_reminded_on_request(office, d
     meeting = meetings.create_seed_meeting(db_session, world)
     meetings.send_summons(db_session, world, meeting)
     absent_id = world.board_users[3].person_id
-    replying.give_answer(db_session, actor=None, meeting=meeting, person_id=absent_id, answer=ReplyAnswer.ABSENT)
+    replies.give_answer(db_session, actor=None, meeting=meeting, person_id=absent_id, answer=ReplyAnswer.ABSENT)
     asked_ids = {row.person_id for row in queries.list_replies(db_session, meeting.id)}
     earlier = len(outbox())
 
@@ -28,7 +28,7 @@ def test_those_who_have_not_answered_a_summons_are_reminded_on_request(office, d
 
     reminded_ids = []
     for message in outbox()[earlier:]:
-        reply = replying.find_reply_by_token(db_session, re.search(r"/sammantraden/svar/(\S+)", message.body)[1])
+        reply = replies.find_reply_by_token(db_session, re.search(r"/sammantraden/svar/(\S+)", message.body)[1])
         assert reply.person.email == message.recipient
         reminded_ids.append(reply.person_id)
     assert sorted(reminded_ids) == sorted(asked_ids - {absent_id, meeting.convener_id})
@@ -36,7 +36,7 @@ def test_those_who_have_not_answered_a_summons_are_reminded_on_request(office, d
 
 def test_a_signature_that_is_also_a_task_is_listed_once(db_session, world, as_user):
     meeting = cycle.create_closed_meeting(db_session, world)
-    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    version = minutes_lock.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     page = as_user(world.administrator).get(PAGE)
 

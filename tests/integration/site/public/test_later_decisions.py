@@ -4,7 +4,7 @@ import pytest
 
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Verdict
-from app.meetings.minutes.services import outcomes
+from app.meetings.minutes.services.decision import outcomes
 from app.site.public.domain import format_paragraph_slug
 from tests.factories import cycle
 from tests.integration.decisions.matters.office import Office, create_association

@@ -35,7 +35,7 @@ from app.reporting.goals import services as goals
 from app.reporting.indicators import services as indicators
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.domain import SurveyState
-from app.reporting.surveys.services import designing
+from app.reporting.surveys.services import questionnaire
 from tests.factories import reports, year_documents
 from tests.factories.surveys import build_link_path, create_draft_survey
 from tests.support import people
@@ -217,7 +217,7 @@ def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_s
         "text": partial(calls.create_call, facts=replace(facts, text=text)),
         "criteria": partial(calls.create_call, facts=replace(facts, criteria=text)),
         "intro": partial(surveys.update_details, survey=survey, intro=text, **details),
-        "help": partial(designing.save_question, survey=survey, question=question, version=0),
+        "help": partial(questionnaire.save_question, survey=survey, question=question, version=0),
     }
 
     for field, act in acts.items():

@@ -15,7 +15,8 @@ from app.documents.files.domain import DOC, HEIC, PDF
 from app.documents.pdf import ocr
 from app.kernel.core import clock as kernel_clock
 from app.kernel.health.conditions import HealthState
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.meetings.legacy_minutes import services as legacy_minutes
 from app.meetings.legacy_minutes.domain import EarlierFacts
 from app.records.erasure import services as erasure
@@ -25,8 +26,8 @@ from app.site.search.domain import FileState, split_passages
 from app.site.search.models import SearchFile, SearchPassage
 from app.site.search.queries import terms
 from app.site.search.queries.files import get_progress, list_incomplete
+from app.site.search.services import file_indexer
 from app.site.search.services import files as search_files
-from app.site.search.services import reading
 from tests.factories import meetings, office_files, other_formats
 from tests.support import tampering, traces
 from tests.support.races import overtaken
@@ -70,7 +71,7 @@ def annex(db_session, world, director):
     item = agenda.add_item(db_session, heading="Lokaler", **meeting_args)
     item.case_id = register_cases.open_case(db_session, actor=None, heading="Lokaler").id
     upload = {"filename": "rapport.pdf", "content": REPORT}
-    return annexes.add_annex(db_session, item_id=item.id, **upload, **meeting_args), item
+    return annex_files.add_annex(db_session, item_id=item.id, **upload, **meeting_args), item
 
 
 @pytest.mark.both_databases
@@ -175,7 +176,7 @@ def test_members_find_only_annexes_that_were_sent(db_session, world, director, o
 
     meetings.send_summons(db_session, world, meeting_args["meeting"])
     late = office_files.pdf("Ett växthus till")
-    annexes.add_annex(db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **meeting_args)
+    annex_files.add_annex(db_session, item_id=annex[1].id, filename="sen.pdf", content=late, **meeting_args)
     run_worker(db_session)
 
     assert sorted(download(office)) == sorted([REPORT, late])
@@ -253,8 +254,8 @@ def test_a_file_that_another_worker_takes_first_is_left_to_it(db_session, databa
     for moment in moments:
         register_file(db_session, office_files.pdf("Växthuset"))
         db_session.commit()
-        with overtaken(reading.read_next_file, at=moment):
-            assert not reading.read_next_file()
+        with overtaken(file_indexer.read_next_file, at=moment):
+            assert not file_indexer.read_next_file()
 
     assert db_session.scalars(select(SearchPassage.text)).all() == ["Växthuset"] * len(moments)
 
@@ -266,12 +267,12 @@ def test_a_worker_that_has_lost_its_lease_leaves_the_file_as_the_next_one_read_i
 
     def take_over():
         clock.move(minutes=11)
-        assert reading.read_next_file()
+        assert file_indexer.read_next_file()
         finished_at.append(kernel_clock.now())
         clock.move(minutes=1)
 
     with overtaken(take_over, at="after_commit"):
-        assert reading.read_next_file()
+        assert file_indexer.read_next_file()
 
     assert db_session.execute(select(SearchFile.state, SearchFile.due_at)).one() == (FileState.DONE, *finished_at)
     assert db_session.scalars(select(SearchPassage.text)).all() == ["Växthuset"]
@@ -292,8 +293,8 @@ def test_a_file_that_is_missing_from_the_storage_is_tried_again_later(db_session
     file = register_file(db_session, office_files.scan("Ett")).files[0].file_version
     db_session.commit()
     if is_scanning:
-        reading.read_next_file()
-    read_next = reading.read_next_scan if is_scanning else reading.read_next_file
+        file_indexer.read_next_file()
+    read_next = file_indexer.read_next_scan if is_scanning else file_indexer.read_next_file
     tampering.get_stored_path(file.sha256).unlink()
 
     assert [read_next(), read_next()] == [True, False]
@@ -323,8 +324,8 @@ def test_file_that_keeps_crashing_the_worker_is_given_up_and_listed(db_session, 
         patch.setattr(page_text, "extract_text", lambda *_: 1 / 0)
         for _ in range(3):
             with pytest.raises(ZeroDivisionError):
-                reading.read_next_file()
-            assert not reading.read_next_file()  # its lease has not run out
+                file_indexer.read_next_file()
+            assert not file_indexer.read_next_file()  # its lease has not run out
             clock.move(minutes=11)
     run_worker(db_session)
 
@@ -350,7 +351,7 @@ def test_scans_wait_for_tesseract_and_are_then_read_page_by_page(db_session, off
 
     monkeypatch.setattr(ocr, "list_missing_packages", list)
     monkeypatch.setattr(ocr, "read_image", time_out)
-    assert reading.read_next_scan()
+    assert file_indexer.read_next_scan()
     assert get_progress(db_session) == (0, 1, 1)
     monkeypatch.setattr(ocr, "read_image", lambda _image: "Växthuset")
     run_worker(db_session)
@@ -390,7 +391,7 @@ def test_a_scan_that_is_given_up_keeps_the_text_that_was_read(db_session, clock)
     row.state, row.scans_left, row.attempts, row.due_at = FileState.SCANNING, [2], 3, kernel_clock.now()
     db_session.commit()
 
-    assert reading._claim_next(FileState.SCANNING) is None
+    assert file_indexer._claim_next(FileState.SCANNING) is None
 
     db_session.expire_all()
     assert (row.state, row.scans_left) == (FileState.DONE, [])

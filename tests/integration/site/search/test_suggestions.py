@@ -5,7 +5,8 @@ from sqlalchemy import select
 
 from app.association.register.services import cases as register_cases
 from app.kernel.database import db
-from app.meetings.agenda.services import agenda, annexes
+from app.meetings.agenda.services.annexes import annex_files
+from app.meetings.agenda.services.items import agenda
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind
 from app.site.search import services
@@ -62,7 +63,7 @@ def test_a_word_of_a_secret_file_is_neither_offered_nor_hinted_at(
     meeting_args = {"actor": director, "meeting": meetings.create_meeting(db_session, world)}
     item = agenda.add_item(db_session, heading="Kvarnbergsskolan och Lindqvist", **meeting_args)
     content = office_files.pdf("Kvarnberg och Lindkvist har långtidsmigrän")
-    paper = annexes.add_annex(db_session, item_id=item.id, filename="intyg.pdf", content=content, **meeting_args)
+    paper = annex_files.add_annex(db_session, item_id=item.id, filename="intyg.pdf", content=content, **meeting_args)
     meetings.send_summons(db_session, world, meeting_args["meeting"])
     run_worker(db_session)
     member, typos = as_user(world.board_users[3]), ("kvarnbreg", "lindkvisd", "lågtidsmigrän")

@@ -17,7 +17,7 @@ from app.association.organisation.domain import (
     to_stored_patterns,
 )
 from app.association.organisation.domain.board_size import BoardSize
-from app.association.organisation.domain.leaving import find_successor_id
+from app.association.organisation.domain.departures import find_successor_id
 from app.association.organisation.domain.seats import (
     SeatFacts,
     check_returns,

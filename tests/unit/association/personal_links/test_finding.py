@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 from reportlab.pdfgen.canvas import Canvas
 
 from app.association.personal_links.domain import LinkShape, find_keys
-from app.association.personal_links.queries.unpacking import search
+from app.association.personal_links.queries.link_search import search
 from tests.support.emails import build_eml, build_msg, build_storage
 
 KEY = "Zk3-9_aB41Cd-Ef_gH2D5Fij0KlMn-OpQr_StUvWx3Y"

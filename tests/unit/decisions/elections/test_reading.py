@@ -6,7 +6,7 @@ import pytest
 
 from app.association.organisation.domain.offices import Office, list_named_offices
 from app.kernel.text.swedish import mentions_name
-from app.meetings.minutes.domain.elections import read_elections
+from app.meetings.minutes.domain.decision.chair_election import read_elections
 
 CHAIR = Office.CHAIR
 VICE = Office.VICE_CHAIR

@@ -20,7 +20,7 @@ from app.decisions.extracts.domain import (
     is_applicant,
     suggest_delivery,
 )
-from app.kernel.mail.templating import format_body, render_email
+from app.kernel.mail.templates import format_body, render_email
 
 MEMBERS = [Recipient("Norrsele kommun", "Kommun@norrsele.example"), Recipient("Älvby kommun", "")]
 REGISTER = Register({"Förbundets medlemmar": MEMBERS})

@@ -9,7 +9,8 @@ from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.decisions.matters.services import invariants
 from app.decisions.matters.services.recount import PROPOSAL, REJECTION, recount
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.minutes.domain.drafts import Draft, DraftClause
+from app.meetings.minutes.domain.attendance.presence import Attendee, Change
+from app.meetings.minutes.domain.decision.decision_draft import Draft, DraftClause
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
     Deliberation,
@@ -18,7 +19,6 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
 )
-from app.meetings.minutes.domain.presence import Attendee, Change
 from app.meetings.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Majority, MotionKind, OptionKind
 from tests.unit.meetings.minutes.people import minutes
 

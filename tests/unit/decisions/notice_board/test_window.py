@@ -4,7 +4,7 @@ import multiprocessing
 
 import pytest
 
-from app.decisions.notice_board.services.proving import Window
+from app.decisions.notice_board.services.proofs import Window
 
 
 @pytest.mark.parametrize(("options", "is_seen"), [({}, True), ({"is_shared": False}, False)])

@@ -10,7 +10,7 @@ from app.decisions.public_minutes.domain.masking import (
     list_findings,
     list_remaining_personal_numbers,
 )
-from app.kernel.text.sensitive import find_personal_numbers, is_luhn_valid, personal_number_spans
+from app.kernel.text.sensitive_content import find_personal_numbers, is_luhn_valid, personal_number_spans
 from tests.unit.decisions.public_minutes.data import background, paragraph, public
 
 

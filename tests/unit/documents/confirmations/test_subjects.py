@@ -3,7 +3,7 @@
 import pytest
 
 from app.documents.confirmations.domain import is_confirmable
-from app.kernel.text.notes import digest_value
+from app.kernel.text.margin_notes import digest_value
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from app.documents.file_text.domain import uploads
 from app.documents.file_text.domain.layout import Piece, iter_blocks
 from app.documents.file_text.domain.uploads import Block, Passage, ScannedText, build_cell, collect
 from app.documents.files.domain import CSV, DOCX, PDF, XLSX
-from app.kernel.text.number_formats import display_rounded
+from app.kernel.text.spreadsheets.number_formats import display_rounded
 
 TABLE = [["Post", "2027", "2028", "2029"], ["Hyra", "120 000", "", "130 000"], ["Flytt", "", "45 000", ""]]
 LINE = "Styrelsen föreslås besluta att hyra de lokaler på Storgatan 1 som"

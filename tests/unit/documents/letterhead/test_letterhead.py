@@ -16,7 +16,7 @@ from PIL import Image
 from app.documents import letterhead as branding
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
 from app.documents.letterhead import Branding
-from app.documents.letterhead.cleaning import clean_letterhead
+from app.documents.letterhead.cleanup import clean_letterhead
 from app.documents.letterhead.images import clean_logotype
 from app.documents.letterhead.uploads import UnusableFileError, clean_template
 from app.documents.letterhead.wordxml import iter_sections, plain_text

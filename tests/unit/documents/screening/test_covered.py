@@ -19,7 +19,7 @@ from app.documents.file_text.queries import extract_text
 from app.documents.files.domain import DOCX, PDF, XLSX
 from app.documents.screening.queries.scanners import scan_file
 from app.imports.existing_data.documents.pdf import read_pdf
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveKind
 from tests.unit.documents.screening.test_files import make_docx
 
 pytestmark = pytest.mark.slow  # the libraries that read files load slowly

@@ -13,7 +13,7 @@ from pikepdf import Dictionary, Name
 
 from app.documents.files.domain import CSV, DOCX, PDF, PPTX, XLSX
 from app.documents.screening.queries.scanners import scan_file
-from app.kernel.text.sensitive import SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveKind
 from tests.factories import office_files
 from tests.unit.documents.files.files import presentation
 from tests.unit.documents.pdf.test_shown import layer, layered, saved, words

@@ -12,7 +12,7 @@ from app.documents.file_text.domain.uploads import ScannedText
 from app.documents.file_text.queries import extract_text
 from app.documents.files.domain import DOCX
 from app.documents.screening.queries.scanners import list_found
-from app.documents.word.returned import read_returned
+from app.documents.word.reviewed_copy import read_returned
 from app.funding.calls.domain.form_blocks import read_blocks
 from tests.factories.office_xml import field, list_item, numbering, paragraph, run, table, word_file
 from tests.factories.word_signs import PLAIN_SIGNS, SIGNS, generate_paragraph

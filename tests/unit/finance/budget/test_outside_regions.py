@@ -1,7 +1,7 @@
 """What a kommun that belongs to no region pays (FinsamL 5 a §)."""
 
 from app.association.organisation.domain import PartyType
-from app.finance.budget.domain.sharing import (
+from app.finance.budget.domain.contribution_shares import (
     Basis,
     Member,
     describe_share,

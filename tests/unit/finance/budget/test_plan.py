@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_lines, build_member_line
-from app.finance.budget.domain import analysis, pasting
+from app.finance.budget.domain import analysis, pasted_budget
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.funding.ledger.domain.activities import build_funded_activity
@@ -82,7 +82,7 @@ def test_what_no_budget_has_is_refused(amounts, code):
 
 
 def read(text):
-    return pasting.parse_pasted_table([line.split("\t") for line in text.split("\n")], 2026)
+    return pasted_budget.parse_pasted_table([line.split("\t") for line in text.split("\n")], 2026)
 
 
 def sum_pasted_kronor(text):
@@ -126,7 +126,7 @@ def test_what_cannot_be_read_is_named(text, code):
 
 
 def test_a_row_is_known_by_the_member_alone():
-    items_by_name = pasting.map_items_by_name([BudgetItem("member-4"), FREE], LINES)
+    items_by_name = pasted_budget.map_items_by_name([BudgetItem("member-4"), FREE], LINES)
 
     assert items_by_name["älvby kommun"] == BudgetItem("member-4")
     assert items_by_name["individinriktade insatser"] == items_by_name["individinriktade insatser, ej fördelat"]
@@ -146,7 +146,7 @@ def test_a_row_is_known_by_the_member_alone():
 def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_other_side(text, odd):
     table = read(f"{text}\nBelopp i tkr")
 
-    assert {row.label: pasting.guess_budget_item(row, [], LINES).line for row in table.rows if row.odd} == odd
+    assert {row.label: pasted_budget.guess_budget_item(row, [], LINES).line for row in table.rows if row.odd} == odd
     assert len(table.remarks) == len(odd)
 
 
@@ -157,7 +157,7 @@ def test_a_row_of_an_unknown_name_gets_a_likely_place():
         "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1\nArena\t1"
     ).rows
 
-    assert [pasting.guess_budget_item(row, [FREE, known_item], LINES) for row in rows] == [
+    assert [pasted_budget.guess_budget_item(row, [FREE, known_item], LINES) for row in rows] == [
         BudgetItem("administration"),
         None,
         *map(BudgetItem, ("state", "member-4", "fin_income", "other_income")),  # the only kommun
@@ -195,7 +195,7 @@ def test_a_groups_own_row_is_not_counted_beside_its_parts():
     )
 
     assert [row.label for row in table.rows][2:6] == ["Kommunerna", "Arena", "Lotsen", "Löner"]
-    assert pasting.guess_budget_item(table.rows[3], [], LINES) == FREE
+    assert pasted_budget.guess_budget_item(table.rows[3], [], LINES) == FREE
     assert [remark.split()[0] for remark in table.remarks] == [
         "”Hyra”", "”Administration”", "”Insatser”", "Beloppen",
     ]  # fmt: skip
@@ -213,7 +213,7 @@ def test_a_groups_own_row_is_not_counted_beside_its_parts():
 def test_a_row_is_a_sum_only_when_its_amount_is_one(label):
     rows = [["Administration", "560 000"], [label, "4 500 000"], ["Summa", "5 060 000"]]
 
-    table = pasting.parse_pasted_table(rows, 2026)
+    table = pasted_budget.parse_pasted_table(rows, 2026)
 
     assert [row.amounts[0] for row in table.rows] == [560_000_00, 4_500_000_00]
     assert table.passed_over == ["”Summa” (5 060 000)"]
@@ -236,7 +236,7 @@ def test_a_result_and_closing_equity_are_sums_and_opening_equity_is_asked_about(
 
     assert table.passed_over[2:] == ["”Årets resultat” (73)", "”Utgående eget kapital” (483)"]
     assert table.rows[-1].label == "Ingående eget kapital"
-    assert pasting.guess_budget_item(table.rows[-1], [], LINES) is None
+    assert pasted_budget.guess_budget_item(table.rows[-1], [], LINES) is None
     assert table.unread == ["Rad 12: ”17”."]
 
 

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.budget.domain.consulting import Stance, choose_answer_tag
+from app.finance.budget.domain.consultation import Stance, choose_answer_tag
 from app.finance.budget.domain.plan import STATE_TAGS, BudgetState
 from app.finance.budget.models import Budget
 

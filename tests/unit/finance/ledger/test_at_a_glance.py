@@ -9,7 +9,7 @@ from app.finance.books.domain.outcome import KeyFigures
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain.history import build_history_chart
 from app.finance.ledger.domain.pace import Pace, count_elapsed
-from app.finance.ledger.domain.standing import Standing
+from app.finance.ledger.domain.year_summary import Standing
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
 from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years

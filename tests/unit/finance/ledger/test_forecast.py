@@ -5,9 +5,9 @@ from datetime import date
 
 import pytest
 
+from app.finance.books.domain.bookkeeping_file import Balances
 from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
 from app.finance.books.domain.outcome import BookMapping, LinePlacement
-from app.finance.books.domain.parsed import Balances
 from app.finance.budget.domain.plan import BudgetItem
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain import Entry, Measure, Stage

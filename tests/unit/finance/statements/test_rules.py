@@ -7,7 +7,7 @@ import pytest
 
 from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import AccountPost, KeyFigures
-from app.finance.budget.domain.sharing import MemberShare
+from app.finance.budget.domain.contribution_shares import MemberShare
 from app.finance.ledger.domain.year_end import reconcile
 from app.finance.statements.domain import Frozen, PaperKind, Statements, accounts, checks, fields, notes, operations
 from app.finance.statements.domain.initiatives import (

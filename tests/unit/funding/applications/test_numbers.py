@@ -9,7 +9,7 @@ from app.funding.applications.domain.answers import (
     parse_plusgiro,
 )
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import find_personal_numbers
+from app.kernel.text.sensitive_content import find_personal_numbers
 
 
 @pytest.mark.parametrize(

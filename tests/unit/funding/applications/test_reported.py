@@ -6,7 +6,7 @@ import pytest
 
 from app.devtools.seed_applications import VAGEN_VIDARE, build_answers
 from app.funding.applications.domain.budget import read_budget, serialize_budget
-from app.funding.applications.domain.tailoring import TailoredForm
+from app.funding.applications.domain.call_form import TailoredForm
 from app.funding.applying.domain.checks import check_application
 from tests.factories.reported import REPORTED_2021, REPORTED_2024
 

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.tailoring import TailoredForm, list_sections
+from app.funding.applications.domain.call_form import TailoredForm, list_sections
 from app.funding.applying.domain.checks import (
     PARTIES_CODE,
     SectionState,

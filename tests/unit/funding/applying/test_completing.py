@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.domain.tailoring import TailoredForm
+from app.funding.applications.domain.call_form import TailoredForm
 from app.funding.applying.domain.completions import (
     CompletionEmail,
     map_section_titles,
@@ -14,7 +14,7 @@ from app.funding.applying.domain.completions import (
     validate_request,
 )
 from app.kernel.core.errors import DomainError
-from app.kernel.mail.templating import render_email
+from app.kernel.mail.templates import render_email
 
 TODAY = date(2017, 2, 15)
 DUE = date(2017, 3, 1)

@@ -3,7 +3,7 @@
 from typing import Any
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.tailoring import TailoredForm, find_section
+from app.funding.applications.domain.call_form import TailoredForm, find_section
 from app.funding.applying.documents import build_budget_parts, build_section_parts
 
 SP = "\xa0"

@@ -5,8 +5,8 @@ from datetime import date
 
 import pytest
 
+from app.funding.applications.domain.call_form import TailoredForm
 from app.funding.applications.domain.calls import CallDays, CallState, compute_call_state
-from app.funding.applications.domain.tailoring import TailoredForm
 from app.funding.applying.domain import ExpectedSchedule, build_receipt_sentences, describe_next_steps
 from app.funding.applying.domain.checks import (
     check_application,

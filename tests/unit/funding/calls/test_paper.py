@@ -7,8 +7,8 @@ from io import BytesIO
 import pytest
 
 from app.documents.word.stamps import Origin
+from app.funding.applications.domain.call_form import MORE, CustomQuestion, TailoredForm
 from app.funding.applications.domain.form import FieldType
-from app.funding.applications.domain.tailoring import MORE, CustomQuestion, TailoredForm
 from app.funding.applying.domain.checks import check_application
 from app.funding.calls.domain.form_blocks import Unread, read_blocks, read_file_origin
 from app.funding.calls.domain.word_form import list_printed_pages, map_answer_texts, parse_filled_form

@@ -17,7 +17,7 @@ from app.funding.casework.domain.lists import (
     merge_sums,
     parse_span,
 )
-from app.kernel.text.table_writer import Ore
+from app.kernel.text.spreadsheets.table_writer import Ore
 
 
 def listed(**values: object) -> ApplicationListRow:

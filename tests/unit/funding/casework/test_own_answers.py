@@ -2,10 +2,10 @@
 
 from datetime import date
 
+from app.funding.applications.domain.call_form import FILES, MORE, CustomQuestion, TailoredForm
 from app.funding.applications.domain.form import FieldType
-from app.funding.applications.domain.tailoring import FILES, MORE, CustomQuestion, TailoredForm
 from app.funding.casework.domain.own_answers import build_columns
-from app.kernel.text.table_writer import Ore
+from app.kernel.text.spreadsheets.table_writer import Ore
 
 
 def test_calls_share_a_column_and_answers_keep_their_type():

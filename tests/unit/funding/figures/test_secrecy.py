@@ -4,7 +4,7 @@ import pytest
 
 from app.funding.figures.domain.exhibits import Caption, Cell, Chapter, Chart, Picture, Row, Table, iter_words
 from app.funding.figures.domain.secrecy import UNNAMED, find_names, mask_chapters, mask_names
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 
 NAMES = ["Bron", "Steget framåt"]
 

@@ -16,8 +16,8 @@ from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, RowWeight, Table, WholeDocument, build_count_cell
 from app.funding.figures.domain.sums import map_sums_across
 from app.imports.existing_data.documents import read_source
-from app.kernel.text.table_reader import read_sheets
-from app.kernel.text.table_writer import Ore, Total, to_xlsx
+from app.kernel.text.spreadsheets.table_reader import read_sheets
+from app.kernel.text.spreadsheets.table_writer import Ore, Total, to_xlsx
 from tests.unit.finance.budget.test_plan import STEPS, plan
 from tests.unit.finance.statements.test_notes import TABLES
 

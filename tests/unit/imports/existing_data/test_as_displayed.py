@@ -5,7 +5,7 @@ import pytest
 from app.imports.existing_data import documents
 from app.imports.existing_data.domain.rows import Context, list_included_rows
 from app.imports.existing_data.services import calendar, initiatives, register
-from app.imports.existing_data.services.reading import read_file
+from app.imports.existing_data.services.file_reader import read_file
 from tests.factories.office_xml import excel_file, paragraph, run, table, word_file
 
 REGISTER = [

@@ -4,7 +4,7 @@ import pytest
 
 from app.imports.existing_data.domain.rows import Context
 from app.imports.existing_data.services import calendar, initiatives, people, register
-from app.imports.existing_data.services.reading import read_source
+from app.imports.existing_data.services.file_reader import read_source
 from tests.factories.moving import read_pasted_text
 
 LISTS = {

@@ -10,7 +10,7 @@ from app.imports.existing_data.domain.rows import Context
 from app.imports.existing_data.domain.source import Source, SourceFormat, build_table, comparison_key
 from app.imports.existing_data.domain.stored_source import dump_source, load_source
 from app.imports.existing_data.services import KINDS
-from app.imports.existing_data.services.reading import read_file, read_source
+from app.imports.existing_data.services.file_reader import read_file, read_source
 from tests.factories.moving import DATA, KIND_OF_FOLDER, read_pasted_text
 
 CONTEXT = Context("Samordningsförbundet Björkådalen", today=date(2025, 1, 1))

@@ -16,7 +16,7 @@ from app.imports.existing_data.domain.origins import NOT_IN_FILE, Passage, from_
 from app.imports.existing_data.domain.rows import Context, ImportRow, format_row_fields
 from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.imports.existing_data.services import KINDS
-from app.imports.existing_data.services.reading import read_source
+from app.imports.existing_data.services.file_reader import read_source
 from tests.unit.imports.existing_data.test_mapping import read, warnings
 
 LIST_KINDS = [name for name, kind in KINDS.items() if not kind.keeps_file]

@@ -11,7 +11,7 @@ from app.imports.existing_data import documents
 from app.imports.existing_data.domain.rows import Context
 from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.imports.existing_data.services import KINDS
-from app.imports.existing_data.services.reading import read_file
+from app.imports.existing_data.services.file_reader import read_file
 from tests.factories.moving import read_pasted_text
 
 DATA = Path(__file__).parents[3] / "data" / "moving_in"

@@ -16,7 +16,7 @@ from app.imports.existing_data import documents
 from app.imports.existing_data.domain.headers import find_header
 from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing
-from app.kernel.text.sensitive import MASKED
+from app.kernel.text.sensitive_content import MASKED
 from tests.factories.moving import read_pasted_text
 
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"

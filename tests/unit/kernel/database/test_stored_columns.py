@@ -34,14 +34,14 @@ OTHERS = {
 
 # Each module that stores a file, and the column that keeps its hash.
 WRITERS = {
-    "association/inbox/services/listing.py": "inbox_message.sha256",
+    "association/inbox/services/new_messages.py": "inbox_message.sha256",
     "association/register/exchange.py": "file_version.sha256",
     "documents/files/services/copies.py": "pdf_copy.pdf_sha256",
-    "documents/files/services/erasing.py": "file_version.sha256",
+    "documents/files/services/erasure.py": "file_version.sha256",
     "documents/files/services/versions.py": "file_version.sha256",
 }
 # The storage itself, the restore, which has a lock of its own, and a ``put`` of something else.
-NOT_WRITERS = {"kernel/database/storage.py", "kernel/ops/backup.py", "association/organisation/services/leaving.py"}
+NOT_WRITERS = {"kernel/database/storage.py", "kernel/ops/backup.py", "association/organisation/services/departures.py"}
 
 
 def test_a_file_is_stored_only_under_the_lock_and_for_a_marked_column():

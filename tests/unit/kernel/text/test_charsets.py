@@ -12,7 +12,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.charsets import decode_text
 from app.kernel.text.emails import read_message
 from app.kernel.text.parsing import ParseError
-from app.kernel.text.table_reader import read_sheets
+from app.kernel.text.spreadsheets.table_reader import read_sheets
 from tests.factories.books import sie
 
 UNICODE = ["utf-8", "utf-8-sig", "utf-16"]

@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.kernel.text.literal_signs import protect_signs
-from app.kernel.text.notation import Notation, parse_notation
+from app.kernel.text.rich.literal_signs import protect_signs
+from app.kernel.text.rich.notation import Notation, parse_notation
 
 
 def read(typed, stored=""):

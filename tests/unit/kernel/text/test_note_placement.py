@@ -2,8 +2,8 @@
 
 from lxml import html
 
+from app.kernel.text.margin_notes import Note, NoteKind
 from app.kernel.text.note_placement import annotate
-from app.kernel.text.notes import Note, NoteKind
 
 DOCUMENT = """<article>
 <section><h2 id="p1">Ett</h2><p>Evald och Eva får &lt;b&gt;1\u00a0000&lt;/b&gt; kr.</p></section>

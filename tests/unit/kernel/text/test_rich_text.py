@@ -7,9 +7,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from app.documents.word.prose import split_spans
-from app.kernel.text.editor_tree import InvalidTreeError, build_tree, get_kind, parse_tree
-from app.kernel.text.notation import Notation
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.editor_tree import InvalidTreeError, build_tree, get_kind, parse_tree
+from app.kernel.text.rich.notation import Notation
+from app.kernel.text.rich.rich_text import RichText
 
 PIECES = (
     *("\n", "\n\n", "\n- ", "\n  - ", "\n    3. ", "\n0. ", "\n# ", "\t", " | ", " ord ", "åäö"),

@@ -6,7 +6,7 @@ from datetime import date, datetime
 import openpyxl
 import pytest
 
-from app.kernel.text.table_writer import Ore, escape_text, to_csv, to_xlsx
+from app.kernel.text.spreadsheets.table_writer import Ore, escape_text, to_csv, to_xlsx
 
 HEAD = ("Ärende", "Sökt", "Dag")
 ROWS = [("2017/0003", Ore(60_000_000), date(2017, 2, 24)), ("=1+1", Ore(125_050), None)]

@@ -3,7 +3,7 @@
 import pytest
 
 from app.kernel.text.office_archive import open_archive
-from app.kernel.text.word_reader import iter_paragraphs, read_document
+from app.kernel.text.word.word_reader import iter_paragraphs, read_document
 from tests.factories.office_xml import paragraph, placeholder, run, text_box, word_file
 
 

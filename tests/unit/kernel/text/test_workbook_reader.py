@@ -5,11 +5,11 @@ from datetime import date
 
 import pytest
 
-from app.kernel.text import workbook_reader
-from app.kernel.text.number_formats import display_value
 from app.kernel.text.office_archive import LimitError
 from app.kernel.text.parsing import ParseError
-from app.kernel.text.table_reader import parse_pasted, read_sheets
+from app.kernel.text.spreadsheets import workbook_reader
+from app.kernel.text.spreadsheets.number_formats import display_value
+from app.kernel.text.spreadsheets.table_reader import parse_pasted, read_sheets
 from tests.factories.office_xml import excel_file, replace_in_sheet
 
 ROWS = [["Konto", "Saldo"], ["1930", "5"], ["2067", "-5"]]

@@ -7,7 +7,7 @@ import pytest
 from app.association.organisation.domain import Charter
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import (
+from app.meetings.agenda.domain.items.agenda import (
     build_standing_items,
     classify_standing_heading,
     compute_item_labels,

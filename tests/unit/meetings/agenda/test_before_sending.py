@@ -5,8 +5,8 @@ from datetime import date, time
 import pytest
 
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.changes import describe_changes, mark_changes_since_read
-from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_sending
+from app.meetings.agenda.domain.meeting.progress import AgendaFacts, ItemFacts, check_before_sending
+from app.meetings.agenda.domain.summons.revision_text import describe_changes, mark_changes_since_read
 
 
 def build_facts(**values):

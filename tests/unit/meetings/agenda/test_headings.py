@@ -3,8 +3,8 @@
 import pytest
 
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.domain.heading_words import read_kind
-from app.meetings.agenda.domain.headings import read_agenda
+from app.meetings.agenda.domain.items.heading_words import read_kind
+from app.meetings.agenda.domain.items.headings import read_agenda
 
 LONG_HEADING = "Samverkan kring personer utan sjukpenninggrundande inkomst"
 

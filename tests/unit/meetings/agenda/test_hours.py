@@ -1,4 +1,4 @@
-"""When a meeting begins and ends: past midnight, over several days (fault W7)."""
+"""When a meeting begins and ends: past midnight, over several days."""
 
 from datetime import date, time
 

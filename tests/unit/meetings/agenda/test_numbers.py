@@ -2,7 +2,7 @@
 
 from datetime import time
 
-from app.meetings.agenda.domain.agenda import compute_item_labels, format_starting_times
+from app.meetings.agenda.domain.items.agenda import compute_item_labels, format_starting_times
 
 NOT_SUBORDINATE = [False] * 9
 

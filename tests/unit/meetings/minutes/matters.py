@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.drafts import draft_from_proposal
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_draft import draft_from_proposal
 from app.meetings.minutes.domain.facts import BallotFacts, Deliberation, MotionFacts, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import MotionKind, OptionKind
 from tests.unit.meetings.minutes.people import KARIN, board, minutes, paragraph

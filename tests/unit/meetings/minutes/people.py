@@ -6,8 +6,8 @@ from typing import Any
 
 from app.association.organisation.domain import Charter
 from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.minutes.domain.attendance.presence import Attendee, Change
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.presence import Attendee, Change
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, format_label
 
 CHAIR, VICE, KARIN, GORAN, ANNELI, ROLF, ULLA, AKE, HELENA, MAX = range(1, 11)

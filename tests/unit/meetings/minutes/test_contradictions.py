@@ -7,11 +7,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from app.meetings.minutes.domain.attendance.arrivals import with_order
+from app.meetings.minutes.domain.attendance.presence import compute_presence, has_recusal
 from app.meetings.minutes.domain.facts import Break, DayBreak, Deliberation, DissentFacts, ImmediateFacts
-from app.meetings.minutes.domain.freezing import filter_blocking, freezing_problems
-from app.meetings.minutes.domain.movements import with_order
-from app.meetings.minutes.domain.presence import compute_presence, has_recusal
-from app.meetings.minutes.domain.sittings import warn_of_times
+from app.meetings.minutes.domain.lifecycle.adjournment_days import warn_of_times
+from app.meetings.minutes.domain.locking.freeze_checks import filter_blocking, freezing_problems
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome
 from tests.unit.meetings.minutes.people import GORAN, KARIN, board, change, minutes, paragraph, person
 

@@ -9,18 +9,24 @@ from hypothesis import strategies as st
 
 from app.association.register.domain.rulings import CONDITIONS, Verdict
 from app.kernel.core.errors import DomainError
-from app.meetings.minutes.domain import motions
-from app.meetings.minutes.domain.acts import build_deliberation_context
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.decision_checks import decision_problems
-from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
-from app.meetings.minutes.domain.endings import FILED_CLAUSE, IMMEDIATE_CLAUSE, NOTED_CLAUSE, REJECTED_CLAUSE, Ending
-from app.meetings.minutes.domain.entering import with_ruling
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY, motion_of
-from app.meetings.minutes.domain.outcomes import describe_outcome
-from app.meetings.minutes.domain.questions import list_pending
-from app.meetings.minutes.domain.returning import list_returning
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_checks import decision_problems
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY, Confirmation, draft_from_proposal
+from app.meetings.minutes.domain.decision.outcomes import describe_outcome
+from app.meetings.minutes.domain.decision.postponed_matters import list_returning
+from app.meetings.minutes.domain.decision.ruling_entry import with_ruling
+from app.meetings.minutes.domain.decision.standard_clauses import (
+    FILED_CLAUSE,
+    IMMEDIATE_CLAUSE,
+    NOTED_CLAUSE,
+    REJECTED_CLAUSE,
+    Ending,
+)
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
+from app.meetings.minutes.domain.voting import motions
+from app.meetings.minutes.domain.voting.deliberation_text import build_deliberation_context
+from app.meetings.minutes.domain.voting.question_results import list_pending
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION, TODAY, motion_of
 from tests.unit.meetings.minutes.matters import (
     BUDGET,
     PLAN,

@@ -4,20 +4,20 @@ from dataclasses import replace
 
 import pytest
 
-from app.kernel.text.sensitive import ERASED_TEXT
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.decision_checks import (
+from app.kernel.text.sensitive_content import ERASED_TEXT
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_checks import (
     DECIDES_NOTHING,
     confirmation_problems,
     decision_problems,
     find_confirmation_query,
     with_wording_answer,
 )
-from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY, Confirmation, draft_from_proposal
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, ImmediateFacts, PropositionFacts
-from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.terms import BallotKind, ClauseSource, MotionKind, Outcome, Severity
+from app.meetings.minutes.domain.voting.question_wording import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
 from tests.unit.meetings.minutes.matters import POINTS, REFUSAL, ballot, finding, grant, matter, motion
 
 TABLED, REFERRED_BACK = Ending(Outcome.TABLED), Ending(Outcome.REFERRED_BACK, "för ny beredning")

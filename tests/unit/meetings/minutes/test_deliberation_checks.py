@@ -3,7 +3,6 @@
 from dataclasses import replace
 from datetime import time
 
-from app.meetings.minutes.domain.acts import check_deliberation, describe_act, list_acts
 from app.meetings.minutes.domain.facts import (
     ActKind,
     BallotFacts,
@@ -14,9 +13,10 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.options import PROPOSAL, REJECTION
+from app.meetings.minutes.domain.room.big_screen import ProgressMark, compute_progress_mark
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, MotionKind, Severity, StatementKind
-from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
+from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, describe_act, list_acts
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,

@@ -5,9 +5,10 @@ from datetime import date
 
 import pytest
 
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import Deliberation, MotionFacts
-from app.meetings.minutes.domain.motions import (
+from app.meetings.minutes.domain.terms import ChangeKind, MotionKind, Outcome
+from app.meetings.minutes.domain.voting.motions import (
     election_clause,
     format_body_name,
     list_possible_movers,
@@ -15,7 +16,6 @@ from app.meetings.minutes.domain.motions import (
     to_genitive,
     withdrawn_sentence,
 )
-from app.meetings.minutes.domain.terms import ChangeKind, MotionKind, Outcome
 from tests.unit.meetings.minutes.matters import grant, matter, motion
 from tests.unit.meetings.minutes.people import (
     AKE,

@@ -5,10 +5,7 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings.minutes.domain.endings import Ending, outcome_clause
-from app.meetings.minutes.domain.facts import Break
-from app.meetings.minutes.domain.freezing import freezing_problems
-from app.meetings.minutes.domain.outcomes import (
+from app.meetings.minutes.domain.decision.outcomes import (
     OUTCOME_WORDS,
     closing_notes,
     describe_ending,
@@ -17,8 +14,11 @@ from app.meetings.minutes.domain.outcomes import (
     outcome_problems,
     untreated_problems,
 )
+from app.meetings.minutes.domain.decision.standard_clauses import Ending, outcome_clause
+from app.meetings.minutes.domain.facts import Break
+from app.meetings.minutes.domain.locking.freeze_checks import freezing_problems
+from app.meetings.minutes.domain.room.big_screen import lacks_decision
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.domain.wall import lacks_decision
 from tests.unit.meetings.minutes.people import board, minutes, paragraph
 
 TABLED = Ending(Outcome.TABLED, until=date(2017, 2, 24))

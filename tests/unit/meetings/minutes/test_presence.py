@@ -1,6 +1,6 @@
 """Who is there, who serves and whether the board has a quorum, at every §."""
 
-from app.meetings.minutes.domain.presence import (
+from app.meetings.minutes.domain.attendance.presence import (
     Attendee,
     Presence,
     Quorum,
@@ -8,7 +8,7 @@ from app.meetings.minutes.domain.presence import (
     list_available_substitutes,
     list_returned_to_service,
 )
-from app.meetings.minutes.domain.roster import format_presence_spans
+from app.meetings.minutes.domain.attendance.roster_text import format_presence_spans
 from app.meetings.minutes.domain.terms import ChangeKind, group_into_runs
 from tests.unit.meetings.minutes.people import (
     AKE,

@@ -6,10 +6,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from app.meetings.minutes.domain.attending import list_places_away
-from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.freezing import format_signed_spans, freezing_problems, list_signers
-from app.meetings.minutes.domain.presence import (
+from app.meetings.minutes.domain.attendance.presence import (
     Attendee,
     Change,
     Presence,
@@ -19,13 +16,16 @@ from app.meetings.minutes.domain.presence import (
     list_returned_to_service,
     was_ruled_not_recused,
 )
-from app.meetings.minutes.domain.roster import (
+from app.meetings.minutes.domain.attendance.roster_checks import list_places_away
+from app.meetings.minutes.domain.attendance.roster_text import (
     build_roster,
     build_roster_at,
     format_presence_spans,
     list_quorum_runs,
     recusal_sentences,
 )
+from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.locking.freeze_checks import format_signed_spans, freezing_problems, list_signers
 from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, RecusalGround, Ruling, SignerRole
 from tests.unit.meetings.minutes.people import (

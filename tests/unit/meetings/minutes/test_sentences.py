@@ -6,13 +6,14 @@ from datetime import date, time
 from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.minutes.domain.roster import (
+from app.meetings.minutes.domain.attendance.roster_text import (
     build_roster,
     build_roster_at,
     format_presence_spans,
     list_quorum_runs,
     recusal_sentences,
 )
+from app.meetings.minutes.domain.room.big_screen import compute_progress_mark
 from app.meetings.minutes.domain.sentences import (
     agenda_clause,
     attestation_sentence,
@@ -31,7 +32,6 @@ from app.meetings.minutes.domain.terms import (
     format_runs_label,
     format_span_label,
 )
-from app.meetings.minutes.domain.wall import compute_progress_mark
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,

@@ -8,9 +8,9 @@ import pytest
 from PIL import Image
 
 from app.meetings.packets.documents import render_image_page, render_notice_page, render_text_pages
-from app.meetings.packets.documents.binding import find_item_pages, render_front_pages
+from app.meetings.packets.documents.packet_pdf import find_item_pages, render_front_pages
 from app.meetings.packets.domain import Bookmark, Contents, PacketChapter
-from tests.unit.meetings.packets.test_joining import build_pdf
+from tests.unit.meetings.packets.test_concatenation import build_pdf
 
 pytestmark = pytest.mark.slow  # whole PDFs are drawn and read, by libraries that load slowly
 

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from app.kernel.text.word_lines import Line, Remark
-from app.meetings.minutes.domain.decision import compute_decision
-from app.meetings.minutes.domain.decision_result import Clause
-from app.meetings.minutes.domain.drafts import Draft
-from app.meetings.minutes.domain.endings import Ending, outcome_clause
+from app.kernel.text.word.word_lines import Line, Remark
+from app.meetings.minutes.domain.decision.decision import compute_decision
+from app.meetings.minutes.domain.decision.decision_draft import Draft
+from app.meetings.minutes.domain.decision.decision_result import Clause
+from app.meetings.minutes.domain.decision.standard_clauses import Ending, outcome_clause
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.review.domain.word_clauses import replace_clauses, with_typed_outcome
 from app.meetings.review.domain.word_comparison import list_edits

@@ -209,4 +209,4 @@ def test_participants_are_hidden_in_one_place_and_surveys_in_another():
         if re.search(r"(?<!def )hide_small_groups\(", path.read_text(encoding="utf-8"))
     }
 
-    assert callers == {"funding/reports/domain/participant_counts.py", "reporting/indicators/domain/hiding.py"}
+    assert callers == {"funding/reports/domain/participant_counts.py", "reporting/indicators/domain/small_numbers.py"}

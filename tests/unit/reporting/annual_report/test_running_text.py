@@ -4,7 +4,7 @@ from datetime import date
 
 from app.funding.figures.domain import prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument
-from app.kernel.text.rich_text import RichText
+from app.kernel.text.rich.rich_text import RichText
 from app.reporting.annual_report.domain import notes
 
 DEFICIT = {"stycke": "- 120 000 kr för 2*12 mån*4"}

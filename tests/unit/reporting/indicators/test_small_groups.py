@@ -14,7 +14,7 @@ from app.reporting.indicators.domain.entries import REGISTER, FigureEntry
 from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import aggregate_results
 from app.reporting.surveys.domain import AskedQuestion, SurveyState, catalogue
-from app.reporting.surveys.domain.counting import Answered, Counted, merge_counts
+from app.reporting.surveys.domain.counts import Answered, Counted, merge_counts
 
 LEAST, PERSONS = 10, 5
 QUESTION = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)

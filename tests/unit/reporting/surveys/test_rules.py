@@ -12,7 +12,7 @@ from app.reporting.surveys.domain import (
     SurveyEvent,
     SurveyState,
     catalogue,
-    counting,
+    counts,
     list_steps,
     require_valid_question,
     wording,
@@ -70,8 +70,8 @@ def test_a_survey_opens_with_questions_links_and_time():
 
 def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together():
     def counted(*sheets):
-        added = (counting.build_single_form_counts(Gender.MEN, sheet) for sheet in sheets)
-        return repr(counting.merge_counts(counting.build_zero_counts(catalogue.GROUPS[0], [FIRST, SECOND]), *added))
+        added = (counts.build_single_form_counts(Gender.MEN, sheet) for sheet in sheets)
+        return repr(counts.merge_counts(counts.build_zero_counts(catalogue.GROUPS[0], [FIRST, SECOND]), *added))
 
     a, b = FIRST.key, SECOND.key
     assert counted({a: 0, b: 0}, {a: 5, b: 5}) == counted({b: 0, a: 5}, {a: 0, b: 5})
@@ -80,18 +80,18 @@ def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together()
 
 def test_only_the_latest_forms_are_remembered():
     marks = ""
-    for number in range(counting.MAX_REMEMBERED_TICKETS + 1):
-        marks = counting.add_ticket_mark(marks, str(number))
+    for number in range(counts.MAX_REMEMBERED_TICKETS + 1):
+        marks = counts.add_ticket_mark(marks, str(number))
 
-    assert counting.add_ticket_mark(marks, "1") is None
-    assert counting.add_ticket_mark(marks, "0")
+    assert counts.add_ticket_mark(marks, "1") is None
+    assert counts.add_ticket_mark(marks, "0")
 
 
 @pytest.mark.parametrize("row", [[0, 0, 0, 0, 2, 2], [0, 0, 0, 0, -1, 1], [1, 1]])
 def test_counts_that_cannot_be_are_pointed_out(row):
     right = {"sheets": [3], SECOND.key: [0, 0, 1, 0, 1, 1]}
 
-    assert counting.find_invalid_rows({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [("men", FIRST.key)]
+    assert counts.find_invalid_rows({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [("men", FIRST.key)]
 
 
 def test_a_language_is_offered_to_the_groups_that_have_a_question_in_it():

@@ -7,7 +7,7 @@ import pytest
 
 from app.documents.file_text import queries as page_text
 from app.documents.files.domain import DOCX, ODT, PDF, PPTX, XLSX
-from app.kernel.text.sensitive import MASKED
+from app.kernel.text.sensitive_content import MASKED
 from app.site.search.domain import find_match_spans, join_divided_words, split_passages, tokenize_query
 from tests.factories import office_files
 

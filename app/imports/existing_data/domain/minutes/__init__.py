@@ -14,7 +14,7 @@ from app.imports.existing_data.domain.minutes import attendance, front, layout, 
 from app.imports.existing_data.domain.rows import Context, Field, Group, ImportRow, Type, to_json_value
 from app.imports.existing_data.domain.source import SECRECY, Source, SourceFormat, SourceParagraph, comparison_key
 from app.kernel.core.errors import DomainError
-from app.kernel.text.sensitive import MASKED
+from app.kernel.text.sensitive_content import MASKED
 from app.meetings.legacy_minutes import domain
 from app.meetings.legacy_minutes.domain import EarlierFacts, EarlierParagraphFacts, TextBlock
 

@@ -7,7 +7,8 @@ from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestState
 from app.funding.payments.domain.account import Key
 from app.funding.payments.models import Payment
-from app.funding.payments.services import adjusting, requesting
+from app.funding.payments.services import adjustments
+from app.funding.payments.services import requests as request_services
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.domain import ReportState
@@ -45,7 +46,7 @@ def adjust(office, service, actor=None, **values):
     initiative = office.find_initiative()
     version = payments.get_account_version(office.session, initiative)
     return service(
-        office.session, adjusting.Adjustment(actor or office.actor, initiative, version, "Enligt samtal"), **values
+        office.session, adjustments.Adjustment(actor or office.actor, initiative, version, "Enligt samtal"), **values
     )
 
 
@@ -62,7 +63,7 @@ def wait(office, _office, days):
 @action(3, list_initiatives, kronor=KRONOR)
 def enter_earlier_payment(office, initiative, kronor):
     day = initiative.grant.signed_on
-    payment = adjust(office, adjusting.record_earlier_payment, amounts={LINE: kronor * KR}, day=day)
+    payment = adjust(office, adjustments.record_earlier_payment, amounts={LINE: kronor * KR}, day=day)
     office.entered_payments[payment.id] = kronor * KR
     restate_from(office, day)
 
@@ -70,14 +71,14 @@ def enter_earlier_payment(office, initiative, kronor):
 @action(3, list_initiatives_in_order, to_frame=(True, False))
 def enter_repayment(office, initiative, to_frame):
     day = max(clock.today() - timedelta(days=1), initiative.grant.signed_on)
-    payment = adjust(office, adjusting.record_repayment, amounts={LINE: 1_000 * KR}, day=day, to_frame=to_frame)
+    payment = adjust(office, adjustments.record_repayment, amounts={LINE: 1_000 * KR}, day=day, to_frame=to_frame)
     office.entered_payments[payment.id] = -1_000 * KR
     restate_from(office, day)
 
 
 @action(3, list_initiatives, kronor=KRONOR)
 def release(office, _initiative, kronor):
-    adjust(office, adjusting.release_to_frame, amounts={LINE: kronor * KR})
+    adjust(office, adjustments.release_to_frame, amounts={LINE: kronor * KR})
 
 
 @action(2, list_initiatives_in_order)
@@ -85,8 +86,8 @@ def claim(office, _initiative):
     due_on = clock.today() + timedelta(days=30)
     adjust(
         office,
-        adjusting.claim_repayment,
-        claim=adjusting.Claim(2_000 * KR, due_on, "Bankgiro", "670-6600", may_exceed_debt=True),
+        adjustments.claim_repayment,
+        claim=adjustments.Claim(2_000 * KR, due_on, "Bankgiro", "670-6600", may_exceed_debt=True),
     )
 
 
@@ -102,8 +103,8 @@ def list_voidable(office):
 @action(4, list_voidable)
 def void(office, entry):
     if isinstance(entry, Payment):
-        adjust(office, adjusting.request_voiding, row=entry)
-    adjust(office, adjusting.void_entry, actor_for(office.world.chair), row=entry)
+        adjust(office, adjustments.request_voiding, row=entry)
+    adjust(office, adjustments.void_entry, actor_for(office.world.chair), row=entry)
     if isinstance(entry, Payment):
         del office.entered_payments[entry.id]
         restate_from(office, entry.paid_on)
@@ -117,7 +118,7 @@ def list_paid_requests(office):
 @action(3, list_paid_requests)
 def mark_unpaid(office, row):
     day = row.payment.paid_on
-    requesting.mark_unpaid(office.session, actor=office.actor, row=row, version=row.version_id, note="Fel rad")
+    request_services.mark_unpaid(office.session, actor=office.actor, row=row, version=row.version_id, note="Fel rad")
     restate_from(office, day)
 
 

@@ -1,14 +1,15 @@
 """The machine's actions that give a grant 50 000 kr more without an application."""
 
 from app.decisions.matters.queries import list_unconfirmed
-from app.decisions.matters.services import stating
-from app.funding.applications.domain.changes import AMOUNTS, CHANGE
+from app.decisions.matters.services import late_rulings
+from app.funding.applications.domain.grant_changes import AMOUNTS, CHANGE
 from app.funding.casework.domain.registration import Destination, Registration, Routing
 from app.funding.casework.services import board_initiative
 from app.funding.rulings.queries import sum_granted_by_year
 from app.kernel.core import clock
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import decisions, writing
+from app.meetings.minutes.services.decision import decision_clauses
+from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import cycle
 from tests.integration.decisions.matters import model
 from tests.integration.decisions.matters.actions.paying import may_change
@@ -39,8 +40,10 @@ def propose_more(office, _case):
 def raise_in_words(office, meeting):
     about = office.about_meeting(meeting)
     last = cycle.load_minutes_facts(office.session, about["meeting"]).paragraphs[-2]
-    added = writing.add_paragraph(office.session, heading="Övrigt", after_id=last.id, **about)
-    decisions.add_clause(office.session, paragraph_id=added.id, clause="ge insatsen ytterligare 50 000 kr", **about)
+    added = paragraph_edits.add_paragraph(office.session, heading="Övrigt", after_id=last.id, **about)
+    decision_clauses.add_clause(
+        office.session, paragraph_id=added.id, clause="ge insatsen ytterligare 50 000 kr", **about
+    )
     meeting.words_id = added.id
 
 
@@ -63,6 +66,8 @@ def carry_out_words(office, meeting):
     )
     (row,) = (each for each in list_unconfirmed(session) if each.case_id == change.case_id)
     confirmer = actor_of(session, office.world.administrator)
-    stating.confirm_ruling(session, actor=confirmer, case_id=row.case_id, record_id=row.record_id, ruling_id=row.id)
+    late_rulings.confirm_ruling(
+        session, actor=confirmer, case_id=row.case_id, record_id=row.record_id, ruling_id=row.id
+    )
     settlement = model.Settlement(MORE, row.record_id, f"§ {paragraph.number}", meeting.decided_on, "Styrelsen", [])
     office.cases.append(model.Case(change.id, change.case_id, is_change=True, settlement=settlement))

@@ -4,14 +4,15 @@ from dataclasses import replace
 from datetime import timedelta
 
 from app.decisions.assignments import services as assignments
-from app.kernel.database.editing import content_version
+from app.kernel.database.edit_conflicts import content_version
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.domain import questions
-from app.meetings.minutes.domain.drafts import RULING_KEY
-from app.meetings.minutes.domain.endings import Ending
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
+from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import ActKind, BallotFacts, MotionFacts, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import Choice, MotionKind, OptionKind, Outcome
-from app.meetings.minutes.services import decisions, deliberating, outcomes
+from app.meetings.minutes.domain.voting import question_results
+from app.meetings.minutes.services.decision import decision_clauses, outcomes
+from app.meetings.minutes.services.voting import deliberation
 from tests.integration.decisions.matters import model
 from tests.integration.decisions.matters.actions.registry import (
     BOOLEANS,
@@ -41,7 +42,7 @@ def enter_new_ruling(office, paragraph, percent):
 @action(4, open_paragraphs())
 def add_free_clause(office, paragraph):
     clause = f"beloppet dock ska vara högst {len(office.script)} kr"
-    decisions.add_clause(office.session, clause=clause, **office.about_paragraph(paragraph))
+    decision_clauses.add_clause(office.session, clause=clause, **office.about_paragraph(paragraph))
 
 
 @action(2, paragraphs(lambda paragraph: paragraph.is_open))
@@ -86,7 +87,7 @@ def move(office, paragraph, kind, percent):
     elif kind != "rejection":
         keys = (RULING_KEY,) if kind == "tabling of the ruling" else ()
         motion, verdict = replace(motion, keys=keys), model.POSTPONED
-    saved = deliberating.save_motion(office.session, motion=motion, **office.about_paragraph(paragraph))
+    saved = deliberation.save_motion(office.session, motion=motion, **office.about_paragraph(paragraph))
     paragraph.motions[saved.id] = model.Motion(saved.id, kind, verdict)
 
 
@@ -96,7 +97,7 @@ def _list_motions(office):
 
 def change_motion(office, paragraph, motion, **changes):
     stored = office.read_paragraph(paragraph)[1].deliberation.find(ActKind.MOTION, motion.id)
-    deliberating.save_motion(
+    deliberation.save_motion(
         office.session,
         motion=replace(stored, **changes),
         version=content_version(stored),
@@ -122,7 +123,7 @@ def withdraw_motion(office, target):
 
 def _find_sides(office, paragraph, *, again=False):
     """Return the sides of the next question, or else of the last one if it is put ``again``."""
-    pending = questions.list_pending(*office.read_paragraph(paragraph))
+    pending = question_results.list_pending(*office.read_paragraph(paragraph))
     if paragraph.answers and (again or not pending):
         last = paragraph.answers[-1]
         return [last.winner, last.loser]
@@ -136,10 +137,10 @@ def _has_question(paragraph):
 @action(25, open_paragraphs(_has_question), second_wins=(True, False))
 def find(office, paragraph, second_wins):
     """The chair puts the next question and finds who won."""
-    pending = questions.list_pending(*office.read_paragraph(paragraph))
+    pending = question_results.list_pending(*office.read_paragraph(paragraph))
     if pending:
         winner, loser = pending[0].sides[:: -1 if second_wins else 1]
-        row = deliberating.save_proposition(
+        row = deliberation.save_proposition(
             office.session,
             proposition=PropositionFacts(0, winner=winner, loser=loser),
             **office.about_paragraph(paragraph),
@@ -170,7 +171,7 @@ def vote(office, paragraph, second_wins, yes_wins, again):
         for seat, person in enumerate(facts.table.servers(row.place))
     )
     ballot = BallotFacts(0, votes=votes, yes=yes, no=no)
-    saved = deliberating.save_ballot(office.session, ballot=ballot, **office.about_paragraph(paragraph))
+    saved = deliberation.save_ballot(office.session, ballot=ballot, **office.about_paragraph(paragraph))
     paragraph.answers.append(model.Answer(saved.id, True, *sides))
 
 
@@ -196,5 +197,5 @@ def undo(office, paragraph):
         return
     last = paragraph.answers[-1]
     part = ActKind.BALLOT if last.is_ballot else ActKind.PROPOSITION
-    deliberating.remove_from_paragraph(office.session, part=part, row_id=last.id, **office.about_paragraph(paragraph))
+    deliberation.remove_from_paragraph(office.session, part=part, row_id=last.id, **office.about_paragraph(paragraph))
     paragraph.answers.pop()

@@ -5,7 +5,7 @@ from datetime import date, time, timedelta
 
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
-from app.association.organisation.services import leaving, stepping_in
+from app.association.organisation.services import departures, seat_takeover
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import submissions
@@ -13,12 +13,19 @@ from app.funding.casework.services import intake
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.endings import RETURNS
+from app.meetings.minutes.domain.decision.standard_clauses import RETURNS
 from app.meetings.minutes.domain.terms import SignerAbsence
-from app.meetings.minutes.services import adjourning, not_held, redating, stand_ins, taking_back, untreated
-from app.meetings.minutes.services.session import set_times
+from app.meetings.minutes.services.lifecycle import (
+    adjournment_days,
+    date_correction,
+    lost_quorum,
+    not_held,
+    undo_opening,
+)
+from app.meetings.minutes.services.lifecycle.open_and_close import set_times
+from app.meetings.minutes.services.signatures import substitute_signers
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.decisions.matters.actions.deciding import take_back_assignment, undo
 from tests.integration.decisions.matters.actions.preparing import mark_present
@@ -53,12 +60,12 @@ def resign(office, tenure, steps_in):
     last_day = today if today in _list_held_days(office) else today - DAY
     seats = seat_queries.list_person_seats(session, tenure.person_id)
     seat = [each for each in seats if each.body_id == office.world.board.id and each.role is not Role.SUBSTITUTE][-1]
-    offered = stepping_in.propose_substitute(session, seat_id=seat.id, last_day=last_day)
+    offered = seat_takeover.propose_substitute(session, seat_id=seat.id, last_day=last_day)
     entitled = map_holders(office.tenures, last_day + DAY, substitutes=True).get(tenure.seat)
     if (offered and offered.person_id) != entitled:
         raise BrokenInvariant([("I20", f"{entitled} may step in, and {offered} is offered")])
-    choices = leaving.Choices([each.id for each in seats], {seat.id: offered.id} if steps_in and offered else {})
-    departure = leaving.record_departure(
+    choices = departures.Choices([each.id for each in seats], {seat.id: offered.id} if steps_in and offered else {})
+    departure = departures.record_departure(
         session, actor=office.actor, person_id=tenure.person_id, last_day=last_day, choices=choices
     )
     office.departures.append((departure.id, tenure.person_id, last_day, deepcopy(office.tenures)))
@@ -77,7 +84,7 @@ def _list_mistaken_departures(office):
 @action(1, _list_mistaken_departures)
 def take_back_resignation(office, departure):
     departure_id, person_id, _, tenures = departure
-    leaving.take_back_departure(office.session, actor=office.actor, person_id=person_id, departure_id=departure_id)
+    departures.take_back_departure(office.session, actor=office.actor, person_id=person_id, departure_id=departure_id)
     office.tenures = tenures
     office.departures.pop()
 
@@ -132,7 +139,7 @@ def _forget_minutes(office, meeting):
 
 @action(2, meetings_in(*WRITING))
 def take_back_opening(office, meeting):
-    taking_back.take_back_opening(office.session, nothing_decided=True, **office.about_meeting(meeting))
+    undo_opening.take_back_opening(office.session, nothing_decided=True, **office.about_meeting(meeting))
     _forget_minutes(office, meeting)
 
 
@@ -156,7 +163,7 @@ def _lacks_quorum(office):
 def leave_untreated_and_lock(office, meeting):
     session = office.session
     first = minutes.load_minutes(session, meeting.id).paragraphs[1]
-    untreated.leave_untreated(session, from_paragraph_id=first.id, **office.about_meeting(meeting))
+    lost_quorum.leave_untreated(session, from_paragraph_id=first.id, **office.about_meeting(meeting))
     open_ones = [p for p in office.paragraphs if p.meeting is meeting and p.is_open]
     lock(office, meeting)
     for paragraph in open_ones:
@@ -200,7 +207,7 @@ def _list_plain_sittings(office):
 
 @action(2, lambda office: [m for m in _list_plain_sittings(office) if _is_free(office, m.day - DAY)])
 def correct_day(office, meeting):
-    redating.correct_day(office.session, held_on=meeting.day - DAY, **office.about_meeting(meeting))
+    date_correction.correct_day(office.session, held_on=meeting.day - DAY, **office.about_meeting(meeting))
     office.session.commit()
     meeting.day -= DAY
     office.editors.clear()
@@ -222,7 +229,7 @@ def _find_first_case(office, meeting):
 def adjourn(office, meeting):
     """The cases are decided on the next morning."""
     office.test_clock.stop(f"{max(meeting.day + DAY, clock.today())}T17:00")
-    adjourning.adjourn_to_day(
+    adjournment_days.adjourn_to_day(
         office.session,
         first_paragraph_id=_find_first_case(office, meeting).id,
         starts_on=meeting.day,
@@ -250,7 +257,9 @@ def _list_resumed_without_postponement(office):
 
 @action(6, _list_resumed_without_postponement)
 def call_off_resumption(office, meeting):
-    adjourning.call_off_resumption(office.session, nothing_decided=True, is_known=True, **office.about_meeting(meeting))
+    adjournment_days.call_off_resumption(
+        office.session, nothing_decided=True, is_known=True, **office.about_meeting(meeting)
+    )
     meeting.resumed_on = None
     for paragraph in office.paragraphs:
         if paragraph.meeting is meeting and not paragraph.is_dropped:
@@ -259,7 +268,7 @@ def call_off_resumption(office, meeting):
 
 def undo_call_off(office, meeting):
     """The meeting resumed after all, so its §§ have their decisions again."""
-    adjourning.undo_call_off(office.session, **office.about_meeting(meeting))
+    adjournment_days.undo_call_off(office.session, **office.about_meeting(meeting))
     _close_on_next_day(office, meeting)
     for paragraph in office.paragraphs:
         if paragraph.meeting is meeting:
@@ -276,7 +285,7 @@ def _list_stand_ins(office):
 def replace_attester(office, target):
     meeting, stand_in_id = target
     (attester,) = minutes.load_minutes(office.session, meeting.id).attesters
-    stand_ins.replace_signer(
+    substitute_signers.replace_signer(
         office.session,
         person_id=attester.person_id,
         stand_in_id=stand_in_id,

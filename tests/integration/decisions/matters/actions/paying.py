@@ -15,8 +15,9 @@ from app.funding.applications.services import advance_application
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, requesting
-from app.funding.payments.services.reviewing import confirm_as_shown
+from app.funding.payments.services import adjustments
+from app.funding.payments.services import requests as request_services
+from app.funding.payments.services.confirmations import confirm_as_shown
 from app.funding.rulings.services import letters
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -113,11 +114,11 @@ def request(office, _case, percent):
     session, owner = office.session, actor_for(office.applicant)
     ore = _find_unrequested(office) * percent // 100
     request_values = RequestContent({Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo")
-    row = requesting.save_request(
+    row = request_services.save_request(
         session, actor=owner, initiative=office.find_initiative(), version=0, content_entered=request_values
     )
-    requesting.submit_request(session, actor=owner, row=row, version=row.version_id)
-    requesting.mark_request_checked(
+    request_services.submit_request(session, actor=owner, row=row, version=row.version_id)
+    request_services.mark_request_checked(
         session, actor=office.actor, row=row, version=row.version_id, review=confirm_as_shown(session, row)
     )
     office.requested[row.id] = ore
@@ -126,7 +127,7 @@ def request(office, _case, percent):
 @action(40, requests(lambda row: row.state is RequestState.CHECKED))
 def approve(office, row):
     chair = actor_for(office.world.chair)
-    requesting.approve_request(
+    request_services.approve_request(
         office.session, actor=chair, row=row, version=row.version_id, review=confirm_as_shown(office.session, row)
     )
 
@@ -134,12 +135,12 @@ def approve(office, row):
 @action(3, requests(lambda row: row.state is RequestState.CHECKED))
 def refuse(office, row):
     chair, version = actor_for(office.world.chair), row.version_id
-    requesting.refuse_request(office.session, actor=chair, row=row, version=version, note="Nej")
+    request_services.refuse_request(office.session, actor=chair, row=row, version=version, note="Nej")
 
 
 @action(30, requests(lambda r: r.state is RequestState.APPROVED and not r.payment.listed))
 def list_payments(office, _row):
-    requesting.create_payment_list(office.session, actor=office.actor)
+    request_services.create_payment_list(office.session, actor=office.actor)
 
 
 @action(20, requests(lambda row: row.state is RequestState.APPROVED), is_late=BOOLEANS)
@@ -147,7 +148,7 @@ def pay(office, row, is_late):
     if checks.measure_payments(office)[0] > 0:
         office.paid_while_held.add(row.id)
     day = row.payment.made_on if is_late else clock.today()
-    requesting.mark_paid(office.session, actor=office.actor, row=row, version=row.version_id, day=day)
+    request_services.mark_paid(office.session, actor=office.actor, row=row, version=row.version_id, day=day)
     restate_from(office, day)
 
 
@@ -158,16 +159,16 @@ def restate_from(office, first_day):
 @action(2, requests(lambda row: row.state is RequestState.APPROVED))
 def stop_payment(office, row):
     arguments = {"row": row, "version": row.version_id, "note": "Fel", "confirmed": True}
-    requesting.stop_payment(office.session, actor=office.actor, **arguments)
+    request_services.stop_payment(office.session, actor=office.actor, **arguments)
 
 
 @action(20, lambda o: [o] if o.paid_while_held and checks.measure_payments(o)[0] > 0 else [])
 def claim_back(office, _office):
     session, initiative = office.session, office.find_initiative()
-    entry = adjusting.Adjustment(
+    entry = adjustments.Adjustment(
         office.actor, initiative, payments.get_account_version(session, initiative), "Beslutet är ändrat"
     )
     ore, due_on = checks.measure_payments(office)[0], clock.today() + timedelta(days=30)
-    claim = adjusting.Claim(ore, due_on, "Bankgiro", "670-6600", may_exceed_debt=True)
-    adjusting.claim_repayment(session, entry, claim=claim)
+    claim = adjustments.Claim(ore, due_on, "Bankgiro", "670-6600", may_exceed_debt=True)
+    adjustments.claim_repayment(session, entry, claim=claim)
     office.paid_while_held.clear()

@@ -8,19 +8,23 @@ from app.decisions.matters.services import find_matter
 from app.finance.budget import queries as budget_queries
 from app.finance.budget import services as budgets
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import adopting
+from app.finance.budget.services import proposal
 from app.funding.applications.domain import ApplicationEvent, ApplicationState
 from app.funding.applications.services import advance_application
-from app.funding.preparation.services.agenda import put_on_agenda
+from app.funding.preparation.services.board.agenda import put_on_agenda
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
-from app.meetings.agenda.queries import agenda as agenda_queries
-from app.meetings.agenda.services import agenda, change_notices, planning, restoring, summoning, waiting
+from app.meetings.agenda.queries.items import agenda as agenda_queries
+from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters
+from app.meetings.agenda.services.meeting import change_notices, planning
+from app.meetings.agenda.services.summons import send_summons as summons_services
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.services import attendance, decisions, not_held
-from app.meetings.minutes.services.duties import set_duties
-from app.meetings.minutes.services.session import close_meeting, open_meeting
+from app.meetings.minutes.services.attendance import roll_call
+from app.meetings.minutes.services.decision import decision_clauses
+from app.meetings.minutes.services.lifecycle import not_held
+from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting, open_meeting
+from app.meetings.minutes.services.signatures.officers import set_duties
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting, send_summons
 from tests.integration.decisions.matters import model
@@ -109,7 +113,7 @@ def propose_budget(office, budget, percent):
     about, amounts = ({"actor": office.actor, "budget": budget}, {BudgetItem("individual"): (ore, 0, 0)})
     budgets.save_draft(session, version=year.version_id, amounts=amounts, **about)
     session.flush()
-    adopting.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **about)
+    proposal.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **about)
     if len(office.cases) == len(office.applications):
         office.cases.append(model.Case(None, year.case_id))
     (case,) = (case for case in office.cases if case.is_budget)
@@ -122,14 +126,14 @@ def place_budget(office, budget, another):
     (case,) = (case for case in office.cases if case.is_budget)
     meeting = find_meeting(office, another=another)
     version = budget_queries.find_budget_year(office.session, BUDGET_YEAR).version_id
-    adopting.propose_budget(office.session, actor=office.actor, budget=budget, version=version, meeting_id=meeting.id)
+    proposal.propose_budget(office.session, actor=office.actor, budget=budget, version=version, meeting_id=meeting.id)
     meeting.proposals[case] = case.proposal
 
 
 @action(2, lambda office: list_budget(office, BudgetState.PROPOSED))
 def withdraw_budget(office, budget):
     version = budget_queries.find_budget_year(office.session, BUDGET_YEAR).version_id
-    adopting.withdraw_proposal(office.session, actor=office.actor, budget=budget, version=version)
+    proposal.withdraw_proposal(office.session, actor=office.actor, budget=budget, version=version)
 
 
 def _list_decided(office):
@@ -157,7 +161,7 @@ def _list_queued(office):
 
 @action(4, _list_queued)
 def take_up(office, queued):
-    waiting.take_up_matter(office.session, waiting_id=queued.id, **office.about_meeting(find_meeting(office)))
+    waiting_matters.take_up_matter(office.session, waiting_id=queued.id, **office.about_meeting(find_meeting(office)))
 
 
 @action(30, meetings_in("planned", "drafting"))
@@ -181,7 +185,7 @@ def move_meeting(office, meeting, days, tell):
 
 @action(3, meetings_in(*BEFORE_OPENING))
 def cancel_meeting(office, meeting):
-    summoning.cancel_meeting(office.session, reason="Snöoväder", **office.about_meeting(meeting))
+    summons_services.cancel_meeting(office.session, reason="Snöoväder", **office.about_meeting(meeting))
 
 
 @action(4, meetings_in("cancelled"))
@@ -219,7 +223,7 @@ def remove_item(office, target):
 @action(15, meetings_in(*BEFORE_OPENING, where=lambda meeting: meeting.removed))
 def put_back_item(office, meeting):
     entry_id, case, proposed = meeting.removed.pop()
-    restoring.restore_removed(office.session, entry_id=entry_id, **office.about_meeting(meeting))
+    restore_item.restore_removed(office.session, entry_id=entry_id, **office.about_meeting(meeting))
     if proposed:
         meeting.proposals[case] = proposed
         meeting.follow(case)
@@ -243,7 +247,7 @@ def hold(office, meeting, away, substitutes_come):
             proposed = meeting.proposals[case] if row.proposed_ruling else None
             office.paragraphs.append(model.Paragraph(row.id, row.place, meeting, case, proposed, entered=proposed))
         elif row.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not row.clauses:
-            decisions.add_clause(session, paragraph_id=row.id, clause="godkänna det", **at)
+            decision_clauses.add_clause(session, paragraph_id=row.id, clause="godkänna det", **at)
 
 
 def mark_present(office, meeting, coming):
@@ -252,8 +256,8 @@ def mark_present(office, meeting, coming):
     chair, secretary, usual = (user.person_id for user in cycle.signers(world))
     rows = {row.person_id: row for row in minutes.load_minutes(office.session, meeting.id).attendees}
     members = rows.keys() & {tenure.person_id for tenure in office.tenures}
-    marks = [attendance.RosterMark(rows[each].id, present=each in coming) for each in sorted(members)]
-    attendance.mark_presence(office.session, marks=marks, **at)
+    marks = [roll_call.RosterMark(rows[each].id, present=each in coming) for each in sorted(members)]
+    roll_call.mark_presence(office.session, marks=marks, **at)
     present = coming & members
     serving = model.list_serving(office.tenures, meeting.day, present)
     attesters = [usual] if usual in serving else serving[1:2]

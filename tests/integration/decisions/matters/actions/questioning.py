@@ -9,17 +9,19 @@ from app.decisions.matters.services import find_matter
 from app.finance.budget import queries as budget_queries
 from app.finance.budget import services as budgets
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import adopting
+from app.finance.budget.services import proposal
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import services as agenda
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain import questions
-from app.meetings.minutes.domain.drafts import RULING_KEY
+from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
 from app.meetings.minutes.domain.facts import ActKind, BallotFacts, MotionFacts, Option, PropositionFacts
-from app.meetings.minutes.domain.freezing import filter_blocking
+from app.meetings.minutes.domain.locking.freeze_checks import filter_blocking
 from app.meetings.minutes.domain.terms import Choice, MotionKind, OptionKind
+from app.meetings.minutes.domain.voting import question_results
 from app.meetings.minutes.forms.rulings import RulingFields
-from app.meetings.minutes.services import deliberating, freezing, rulings
+from app.meetings.minutes.services.decision import rulings
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.voting import deliberation
 from tests.integration.decisions.matters import model
 from tests.integration.decisions.matters.actions.deciding import (
     add_free_clause,
@@ -67,12 +69,12 @@ def _record(office, paragraph, winner, loser, *, is_ballot=False):
     if is_ballot:
         facts, row = office.read_paragraph(paragraph)
         votes = tuple((p.id, Choice.YES if n < 3 else Choice.NO) for n, p in enumerate(facts.table.servers(row.place)))
-        saved = deliberating.save_ballot(
+        saved = deliberation.save_ballot(
             office.session, ballot=BallotFacts(0, votes=votes, yes=first, no=second), **where
         )
     else:
         proposition = PropositionFacts(0, winner=first, loser=second)
-        saved = deliberating.save_proposition(office.session, proposition=proposition, **where)
+        saved = deliberation.save_proposition(office.session, proposition=proposition, **where)
     paragraph.answers.append(model.Answer(saved.id, is_ballot, winner, loser))
 
 
@@ -81,7 +83,7 @@ def _leave_usual_order(office, paragraph):
 
     @cache
     def read(_state):
-        standing = questions.find_standing(*office.read_paragraph(paragraph))
+        standing = question_results.find_standing(*office.read_paragraph(paragraph))
         has_proposal_won = any(winner == PROPOSAL for winner, _ in paragraph.list_results())
         holder = next((motion.id for motion in standing.replacing), PROPOSAL if has_proposal_won else None)
         return REJECTION if standing.rejected else holder
@@ -100,7 +102,7 @@ def put_any_question(office, paragraph, pair, is_ballot):
 def _move(office, paragraph, kind, verdict=None, **values):
     facts, row = office.read_paragraph(paragraph)
     motion = MotionFacts(0, kind, (facts.table.servers(row.place)[0].id,), **values)
-    saved = deliberating.save_motion(office.session, motion=motion, **office.about_paragraph(paragraph))
+    saved = deliberation.save_motion(office.session, motion=motion, **office.about_paragraph(paragraph))
     paragraph.motions[saved.id] = model.Motion(saved.id, str(kind), verdict, words=motion.text)
     return paragraph.motions[saved.id]
 
@@ -147,7 +149,7 @@ def move_within_line(office, paragraph):
     session, case, about = office.session, paragraph.case, {"actor": office.actor, "budget": office.find_budget()}
     year, half = budget_queries.find_budget_year(session, BUDGET_YEAR), case.proposal.total // 2 // KR * KR
     rest = sum(row.ore for row in about["budget"].lines) - half
-    adopting.withdraw_proposal(session, version=year.version_id, **about)
+    proposal.withdraw_proposal(session, version=year.version_id, **about)
     amounts = {BudgetItem("individual"): (half, 0, 0), BudgetItem("individual", "Teamen"): (rest, 0, 0)}
     budgets.save_draft(session, version=year.version_id, amounts=amounts, reserved=["Teamen"], **about)
     session.flush()
@@ -221,7 +223,7 @@ def _put_main_question(office, paragraph, problem, yes):
 
 def _remove_question(office, paragraph, problem, _yes):
     part, row_id = problem.act
-    deliberating.remove_from_paragraph(office.session, part=part, row_id=row_id, **office.about_paragraph(paragraph))
+    deliberation.remove_from_paragraph(office.session, part=part, row_id=row_id, **office.about_paragraph(paragraph))
     paragraph.answers[:] = [a for a in paragraph.answers if (a.id, a.is_ballot) != (row_id, part is ActKind.BALLOT)]
 
 
@@ -280,7 +282,7 @@ def mend_and_lock(office, meeting, yes):
     followed = []
     while True:
         facts = minutes.load_minutes(office.session, meeting.id)
-        problems = filter_blocking(freezing.list_freezing_problems(office.session, facts))
+        problems = filter_blocking(minutes_lock.list_freezing_problems(office.session, facts))
         problems = sorted(problems, key=lambda each: "mot det förra" not in each.sentence)  # it bars editing the motion
         problem = next((each for each in problems if each.position in by_place), None)
         if problem is None:

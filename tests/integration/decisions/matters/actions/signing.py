@@ -3,7 +3,7 @@
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import immediately
 from tests.factories.decisions import countersign_correction, propose_correction
 from tests.integration.decisions.matters import model
@@ -22,7 +22,7 @@ from tests.integration.decisions.matters.model import BrokenInvariant, Grant
 @action(14, meetings_in(*WRITING, where=lambda meeting: not meeting.is_blocked))
 def lock(office, meeting):
     meeting.is_blocked = True
-    freezing.freeze_minutes(office.session, without_unsaved=True, **office.about_meeting(meeting))
+    minutes_lock.freeze_minutes(office.session, without_unsaved=True, **office.about_meeting(meeting))
     meeting.is_blocked = False
     _check_reconsidered(office, [p for p in office.paragraphs if p.meeting is meeting and not p.at_once])
 
@@ -34,7 +34,7 @@ def _check_reconsidered(office, locked):
 
 @action(4, meetings_in("frozen"))
 def unlock(office, meeting):
-    freezing.unlock_minutes(office.session, reason="Ett skrivfel", **office.about_meeting(meeting))
+    minutes_lock.unlock_minutes(office.session, reason="Ett skrivfel", **office.about_meeting(meeting))
 
 
 def _sign(office, meeting, paragraph_id=None):
@@ -53,17 +53,17 @@ def sign(office, meeting):
 
 @action(5, open_paragraphs())
 def lock_at_once(office, paragraph):
-    freezing.declare_immediate(office.session, **office.about_paragraph(paragraph))
+    minutes_lock.declare_immediate(office.session, **office.about_paragraph(paragraph))
     confirm(office, paragraph)
     paragraph.meeting.is_blocked = True
-    freezing.freeze_immediate(office.session, **office.about_paragraph(paragraph))
+    minutes_lock.freeze_immediate(office.session, **office.about_paragraph(paragraph))
     paragraph.at_once, paragraph.meeting.is_blocked = "locked", False
     _check_reconsidered(office, [paragraph])
 
 
 @action(8, paragraphs(lambda paragraph: paragraph.at_once == "locked"))
 def unlock_at_once(office, paragraph):
-    freezing.unlock_immediate(office.session, reason="Ett skrivfel", **office.about_paragraph(paragraph))
+    minutes_lock.unlock_immediate(office.session, reason="Ett skrivfel", **office.about_paragraph(paragraph))
     paragraph.at_once = ""
 
 

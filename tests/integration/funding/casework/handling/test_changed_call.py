@@ -13,7 +13,7 @@ from app.funding.casework import exchange
 from app.funding.casework.routes.tasks import list_handling_tasks
 from app.funding.casework.services.reminders import list_awaited
 from app.funding.preparation import documents
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from tests.factories.applications import create_application

@@ -8,7 +8,7 @@ from app.association.organisation.models import Body
 from app.association.register import queries as register
 from app.association.register.domain import CaseState
 from app.association.register.services.cases import open_case
-from app.decisions.matters.services import stating
+from app.decisions.matters.services import late_rulings
 from app.decisions.matters.services.appeals import hold_changed
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState as S
@@ -17,11 +17,11 @@ from app.funding.applying.services import submissions
 from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.casework.services import intake
 from app.funding.preparation import documents
-from app.funding.preparation.services import rounds
+from app.funding.preparation.services.opinions import rounds
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain.agenda import ItemKind
-from app.meetings.agenda.services.agenda import add_item
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.services.items.agenda import add_item
 from tests.factories import board, earlier_release
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
@@ -246,8 +246,10 @@ def test_one_that_the_board_tabled_before_the_group_had_a_position_is_resumed_as
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, ["vänta med ärendet"])
     record = register.list_records(db_session, application.case_id)[-1]
     paragraph = {"case_id": application.case_id, "record_id": record.id}
-    stated = stating.state_ruling(db_session, actor=office_actor, ruling=ruling, **paragraph)
-    stating.confirm_ruling(db_session, actor=world.actor(world.chair, Role.CHAIR), ruling_id=stated.id, **paragraph)
+    stated = late_rulings.state_ruling(db_session, actor=office_actor, ruling=ruling, **paragraph)
+    late_rulings.confirm_ruling(
+        db_session, actor=world.actor(world.chair, Role.CHAIR), ruling_id=stated.id, **paragraph
+    )
     assert (application.state, round_.open) == (S.READY_FOR_BOARD, False)
     intake.dismiss_application(db_session, actor=office_actor, application_id=application.id, reason="Dubblett.")
 

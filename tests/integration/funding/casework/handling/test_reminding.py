@@ -14,7 +14,7 @@ from app.funding.applications.domain import ApplicationEvent, ApplicationState, 
 from app.funding.applications.queries import list_collaborators
 from app.funding.casework.queries.reminders import list_unsigned_agreements
 from app.funding.preparation.domain import Ground
-from app.funding.preparation.services import opinions
+from app.funding.preparation.services.opinions import member_opinions
 from app.kernel.core.actor import Role
 from tests.integration.funding.applying.applicant_acts import open_call
 from tests.integration.funding.preparation.preparing_acts import (
@@ -140,7 +140,7 @@ def test_rule_prep_only_members_that_have_said_nothing_are_reminded(db_session, 
     for index in (0, 1):
         send_opinion_for_member(db_session, world, application, index, stance=Stance.GRANT)
     opinion = snapshot_opinion(db_session, application, 2)
-    opinions.submit_opinion(db_session, actor=member(world, 2), opinion_id=opinion.id, ground=Ground.PARTY)
+    member_opinions.submit_opinion(db_session, actor=member(world, 2), opinion_id=opinion.id, ground=Ground.PARTY)
     db_session.flush()
     before = len(outbox())
     count_emails_at("02-24 09:00")

@@ -11,7 +11,7 @@ from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting, moves, requesting, reviewing
+from app.funding.payments.services import adjustments, confirmations, moves, requests
 from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal
@@ -75,7 +75,7 @@ class Office:
 
     def _adjust(self, service, actor=None, **values):
         version = queries.get_account_version(self.session, self.initiative)
-        adjustment = adjusting.Adjustment(actor or self.clerk, self.initiative, version, f"Ver {version}")
+        adjustment = adjustments.Adjustment(actor or self.clerk, self.initiative, version, f"Ver {version}")
         service(self.session, adjustment, **values)
 
     def _require_refusal(self, step):
@@ -93,19 +93,19 @@ class Office:
         if self.random.random() < 0.3:
             content = replace(content, payee=AGENCY, giro=AGENCY_GIRO)
             sender, uploads = self.clerk, [("Faktura.csv", b"88")]
-        row = requesting.save_request(
+        row = requests.save_request(
             self.session, actor=sender, initiative=self.initiative, version=0, content_entered=content, uploads=uploads
         )
         self.session.flush()
-        requesting.submit_request(self.session, actor=sender, row=row, version=row.version_id)
-        for step, actor in ((requesting.mark_request_checked, self.clerk), (requesting.approve_request, self.director)):
+        requests.submit_request(self.session, actor=sender, row=row, version=row.version_id)
+        for step, actor in ((requests.mark_request_checked, self.clerk), (requests.approve_request, self.director)):
             self.session.flush()
-            review = reviewing.confirm_as_shown(self.session, row, "Hyran betalas i förskott.")
+            review = confirmations.confirm_as_shown(self.session, row, "Hyran betalas i förskott.")
             step(
                 self.session, actor=actor, row=row, version=row.version_id, review=review, confirmed=bool(content.payee)
             )
         self.session.flush()
-        requesting.mark_paid(self.session, actor=self.clerk, row=row, version=row.version_id, day=self.today)
+        requests.mark_paid(self.session, actor=self.clerk, row=row, version=row.version_id, day=self.today)
         self.paid_to[content.payee or self.initiative.owner, AGENCY_GIRO if content.payee else OWN_GIRO] += kronor
 
     def pay(self):
@@ -335,7 +335,7 @@ class Office:
             return None
         regrant(self.session, find_agreement(self.session, self.initiative.application_id).application, 70_000)
         for claim in queries.list_outstanding_claims(self.session):
-            self._adjust(adjusting.void_entry, row=claim)
+            self._adjust(adjustments.void_entry, row=claim)
         model.waived = model.waived_in_effect
         model.cut[line] = 10_000
         return model.cut
@@ -364,13 +364,13 @@ class Office:
         move = {"source": Key(*source), "target": Key(*target), "ore": kronor * KR}
         after = deepcopy(self.model)
         if not after.move(source, target, kronor):
-            return self._require_refusal(lambda: self._adjust(adjusting.move_between_lines, **move))
-        self._adjust(adjusting.move_between_lines, **move)
+            return self._require_refusal(lambda: self._adjust(adjustments.move_between_lines, **move))
+        self._adjust(adjustments.move_between_lines, **move)
         self.model = after
         return source, target, kronor
 
     def _build_claim(self, kronor, year=None):
-        return adjusting.Claim(kronor * KR, self.today + timedelta(days=30), "Bankgiro", "670-6600", year)
+        return adjustments.Claim(kronor * KR, self.today + timedelta(days=30), "Bankgiro", "670-6600", year)
 
     def claim(self):
         """Claim some of what is owed, or an advance."""
@@ -383,7 +383,7 @@ class Office:
         year = self.random.choice(list(years))
         kronor = max(years[year] // self.random.choice((1, 3)), 1)
         claim = self._build_claim(kronor, year)
-        self._adjust(adjusting.claim_repayment, claim=replace(claim, may_exceed_debt=kronor > model.unclaimed))
+        self._adjust(adjustments.claim_repayment, claim=replace(claim, may_exceed_debt=kronor > model.unclaimed))
         model.claims.append((self.today, year, kronor))
         return year, kronor
 
@@ -402,7 +402,7 @@ class Office:
         share = max(model.sum_claimed(claimed_year) // self.random.choice((1, 1, 2)), 1)
         kronor = min(share, (line.owed or line.paid) // KR)
         to_frame = self.random.random() < 0.5 and (bool(line.owed) or not model.is_settled)
-        self._adjust(adjusting.record_repayment, amounts={line.key: kronor * KR}, day=self.today, to_frame=to_frame)
+        self._adjust(adjustments.record_repayment, amounts={line.key: kronor * KR}, day=self.today, to_frame=to_frame)
         model.claims += [(self.today, claimed_year, -kronor), (self.today, year, kronor)]
         model.repay(self.today, tuple(line.key), kronor, to_frame=to_frame)
         return line.key, kronor, to_frame
@@ -446,7 +446,7 @@ class Office:
         if not model.is_final or model.is_settled or not model.unclaimed:
             return None
         claim = self._build_claim(model.unclaimed - 1) if model.unclaimed > 1 else None
-        return self._require_refusal(lambda: self._adjust(adjusting.settle_initiative, claim=claim))
+        return self._require_refusal(lambda: self._adjust(adjustments.settle_initiative, claim=claim))
 
     def settle(self):
         model = self.model
@@ -457,7 +457,7 @@ class Office:
         years = model.unclaimed_by_year
         waives = bool(years) and self.random.random() < 0.4
         claim = self._build_claim(years.total()) if years and not waives else None
-        self._adjust(adjusting.settle_initiative, claim=claim, waives=waives)
+        self._adjust(adjustments.settle_initiative, claim=claim, waives=waives)
         if waives:
             model.waived += model.unclaimed_by_line
         else:
@@ -469,8 +469,8 @@ class Office:
         if not model.unclaimed:
             return None
         if model.is_final or not any(model.left_by_year.values()):
-            return self._require_refusal(lambda: self._adjust(adjusting.deduct_debt))
-        self._adjust(adjusting.deduct_debt)
+            return self._require_refusal(lambda: self._adjust(adjustments.deduct_debt))
+        self._adjust(adjustments.deduct_debt)
         order = [tuple(line.key) for line in queries.get_account(self.session, self.initiative).lines]
         return model.set_off(self.today, order)
 
@@ -479,7 +479,7 @@ class Office:
         if not model.unclaimed:
             return None
         shares = spread(max(model.unclaimed // self.random.choice((1, 1, 2)), 1), model.unclaimed_by_line)
-        self._adjust(adjusting.waive_debt, ore=shares.total() * KR)
+        self._adjust(adjustments.waive_debt, ore=shares.total() * KR)
         model.waived += shares
         return shares
 
@@ -488,6 +488,6 @@ class Office:
             return None
         for (kind, _), row in queries.map_voidable_entries(self.session, self.initiative).items():
             if kind == "eftergift":
-                self._adjust(adjusting.void_entry, row=row)
+                self._adjust(adjustments.void_entry, row=row)
         self.model.waived = Counter()
         return self.model.unclaimed

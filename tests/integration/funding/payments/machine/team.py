@@ -12,11 +12,11 @@ from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
-from app.funding.payments.services import adjusting
+from app.funding.payments.services import adjustments
 from app.funding.reports import services as reports
 from app.funding.reports.queries import get_schedule
 from app.funding.rulings.domain import WHOLE_AMOUNT
-from app.funding.rulings.services import standing
+from app.funding.rulings.services import standing_grants
 from app.kernel.core.actor import Role
 from tests.factories.books import sie
 from tests.factories.economy import KR
@@ -88,7 +88,7 @@ class Team:
         self.initiative.budgeted_from = YEARS[0]
         for year in YEARS[1:]:
             self._grant(year)
-        self._adjust(adjusting.record_no_earlier_payments)
+        self._adjust(adjustments.record_no_earlier_payments)
         session.commit()
 
     def _go_to(self, day):
@@ -98,13 +98,15 @@ class Team:
     def _grant(self, year):
         ore = self.model.granted[year] * KR
         cited = "Budgeten"
-        standing.set_granted(self.session, self.clerk, self.initiative, year=year, ore=ore, cited=cited, day=self.today)
-        standing.plan_reports(self.session, self.initiative, is_dropped=False)
+        standing_grants.set_granted(
+            self.session, self.clerk, self.initiative, year=year, ore=ore, cited=cited, day=self.today
+        )
+        standing_grants.plan_reports(self.session, self.initiative, is_dropped=False)
 
     def _adjust(self, service, actor=None, **values):
         self.deduction = None
         version = queries.get_account_version(self.session, self.initiative)
-        adjustment = adjusting.Adjustment(actor or self.clerk, self.initiative, version, f"Ver {version}")
+        adjustment = adjustments.Adjustment(actor or self.clerk, self.initiative, version, f"Ver {version}")
         service(self.session, adjustment, **values)
 
     @property
@@ -121,7 +123,7 @@ class Team:
             return None
         year = self.random.choice(years)
         kronor = max(self.model.left[year] // self.random.choice((1, 1, 2)), 1)
-        self._adjust(adjusting.record_earlier_payment, amounts={Key(WHOLE_AMOUNT, year): kronor * KR}, day=self.today)
+        self._adjust(adjustments.record_earlier_payment, amounts={Key(WHOLE_AMOUNT, year): kronor * KR}, day=self.today)
         self.model.paid[year] += kronor
         self.model.paid_out[year] += kronor
         return year, kronor
@@ -166,10 +168,10 @@ class Team:
         if not self.model.owed:
             return None
         year, kronor = self.random.choice(list(self.model.owed.items()))
-        claim = adjusting.Claim(kronor * KR, self.today + timedelta(days=30), "Bankgiro", "670-6600", year)
-        self._adjust(adjusting.claim_repayment, claim=claim)
+        claim = adjustments.Claim(kronor * KR, self.today + timedelta(days=30), "Bankgiro", "670-6600", year)
+        self._adjust(adjustments.claim_repayment, claim=claim)
         amounts = {Key(WHOLE_AMOUNT, year): kronor * KR}
-        self._adjust(adjusting.record_repayment, amounts=amounts, day=self.today, to_frame=False)
+        self._adjust(adjustments.record_repayment, amounts=amounts, day=self.today, to_frame=False)
         self.model.paid[year] -= kronor
         return year, kronor
 
@@ -179,7 +181,7 @@ class Team:
         if not taken:
             return None
         given = spread(taken.total(), model.left)
-        self._adjust(adjusting.deduct_debt)
+        self._adjust(adjustments.deduct_debt)
         model.paid.subtract(taken)
         model.paid.update(given)
         model.paid_out.update(given)
@@ -191,8 +193,8 @@ class Team:
             return None
         taken, given = self.deduction
         row = max(queries.list_payments(self.session, self.initiative), key=lambda payment: payment.id)
-        self._adjust(adjusting.request_voiding, row=row)
-        self._adjust(adjusting.void_entry, self.director, row=row)
+        self._adjust(adjustments.request_voiding, row=row)
+        self._adjust(adjustments.void_entry, self.director, row=row)
         self.model.paid.update(taken)
         self.model.paid.subtract(given)
         self.model.paid_out.subtract(given)

@@ -25,7 +25,7 @@ from app.funding.applying.services import drafts, invitations, questions
 from app.funding.casework.domain.registration import Destination, Registration, Routing
 from app.funding.casework.services import board_initiative
 from app.imports.existing_data.models import Move, MovePart
-from app.imports.existing_data.services import drafting as moving
+from app.imports.existing_data.services import drafts as moving
 from app.kernel.core import clock
 from app.kernel.database.db import Base
 from app.kernel.database.storage import get_storage
@@ -33,12 +33,12 @@ from app.kernel.mail.statuses import SAVED_AS_FILE_NOTE
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import find_last_summons_with_document
-from app.meetings.agenda.services import agenda
+from app.meetings.agenda.services.items import agenda
 from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes.queries import find_current_version
-from app.meetings.minutes.services import freezing
+from app.meetings.minutes.services.locking import minutes_lock
 from app.reporting.annual_report.domain import PaperKind
-from app.reporting.annual_report.services import writing
+from app.reporting.annual_report.services import drafts as draft_services
 from tests.browser import samples
 from tests.factories import saved_mail as messages
 from tests.factories.inbox import create_inbox_message
@@ -69,7 +69,7 @@ def copy_row(session, table, row_id, **changes):
 
 
 def add_year_documents(session, director):
-    writing.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
+    draft_services.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
     year_id, file_id = session.execute(text("SELECT max(y.id), max(file_id) FROM goal_year y, year_picture")).one()
     picture = {"width": 1, "height": 1, "alt_text": "En älv", "caption": ""}
     insert_row(session, "goal_picture", year_id=year_id, file_id=file_id, **picture)
@@ -113,8 +113,8 @@ def add_missing_objects(session):
     invitations.invite(session, actor=owner, application_id=draft_id, colleague=colleague)
     moving.add_to_draft(session, actor=director, readings=[])
     frozen = session.scalar(select(Meeting).filter_by(state=MeetingState.FROZEN))
-    freezing.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
-    freezing.freeze_minutes(session, actor=director, meeting=frozen)
+    minutes_lock.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
+    minutes_lock.freeze_minutes(session, actor=director, meeting=frozen)
     add_finished_jobs(session)
     add_year_documents(session, director)
     add = partial(insert_row, session)

@@ -8,7 +8,7 @@ from flask import request
 from app.documents.secret_text import queries as secret_text
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox, review
-from app.kernel.text.sensitive import SensitiveFinding, SensitiveKind
+from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
 from tests.integration.records.erasure.markers.browser import MARKER
 from tests.integration.records.erasure.markers.search import find_markers
 

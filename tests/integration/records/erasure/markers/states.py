@@ -15,17 +15,17 @@ from app.funding.agreements import services as agreements
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationState, tailoring
-from app.funding.casework.services.received import store_uploads
+from app.funding.applications.domain import ApplicationState, call_form
+from app.funding.casework.services.received_files import store_uploads
 from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest, RequestWriter
-from app.funding.payments.services import requesting
-from app.funding.payments.services.reviewing import confirm_as_shown
+from app.funding.payments.services import requests
+from app.funding.payments.services.confirmations import confirm_as_shown
 from app.funding.preparation.domain import Occasion
 from app.funding.preparation.queries import list_groups
 from app.funding.preparation.queries.summonses import list_points
-from app.funding.preparation.services import planning as group_planning
-from app.funding.preparation.services.meetings import plan_meetings
+from app.funding.preparation.services.group_meeting import summons_content
+from app.funding.preparation.services.group_meeting.meetings import plan_meetings
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text.emails import Attachment
@@ -33,8 +33,8 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import create_meeting
 from app.meetings.minutes.models import AttendanceChange, Paragraph
-from app.meetings.minutes.services import freezing
-from app.meetings.minutes.services.writing import save_paragraph
+from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs.paragraph_edits import save_paragraph
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.goals.models import GoodExample
 from app.reporting.goals.services.examples import request_review
@@ -70,9 +70,9 @@ def plan_group_meeting(session: Session) -> None:
         days=[clock.today()],
         occasion=Occasion(time(13), time(15)),
     )
-    group_planning.add_points(session, actor=office, meeting=meeting, headings=["Läget"])
+    summons_content.add_points(session, actor=office, meeting=meeting, headings=["Läget"])
     (point,) = list_points(session, meeting.id)
-    group_planning.add_file(
+    summons_content.add_file(
         session, actor=office, point=point, filename="Lista.pdf", content=one_page_pdf(f"Lista {NUMBER}")
     )
 
@@ -100,15 +100,15 @@ def let_office_have_typed_requests(session: Session) -> None:
 def approve_payment(session: Session) -> None:
     row = session.scalars(select(PaymentRequest).filter_by(state="checked")).first()
     chair = actor_of(session, find_user(session, "ingrid"))
-    requesting.approve_request(
+    requests.approve_request(
         session, actor=chair, row=row, version=row.version_id, review=confirm_as_shown(session, row), confirmed=True
     )
 
 
 def add_idea(session: Session) -> None:
     idea = create_application(session, actor=_get_office(session), state=ApplicationState.REGISTERED)
-    form = tailoring.build_preset_form(tailoring.FormPreset.IDEA)
-    idea.form_version, idea.own_form = form.version, tailoring.serialize_form(form)
+    form = call_form.build_preset_form(call_form.FormPreset.IDEA)
+    idea.form_version, idea.own_form = form.version, call_form.serialize_form(form)
 
 
 def add_late_paper(session: Session) -> None:
@@ -153,13 +153,13 @@ def add_paragraph_without_ruling(session: Session) -> None:
 def lock_unlocked_minutes(session: Session) -> None:
     """Lock the minutes that the typist has unlocked, so that a signer can send them back."""
     meeting = session.scalars(select(Meeting).filter_by(state="minutes_drafting").order_by(Meeting.held_on)).first()
-    freezing.freeze_minutes(session, actor=_get_office(session), meeting=meeting)
+    minutes_lock.freeze_minutes(session, actor=_get_office(session), meeting=meeting)
 
 
 def lock_paragraph(session: Session) -> None:
     meeting = session.scalars(select(Meeting).filter_by(state="minutes_drafting").order_by(Meeting.held_on)).first()
     paragraph = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id, position=5)).one()
-    for step in (freezing.declare_immediate, freezing.freeze_immediate):
+    for step in (minutes_lock.declare_immediate, minutes_lock.freeze_immediate):
         step(session, actor=_get_office(session), meeting=meeting, paragraph_id=paragraph.id)
 
 

@@ -1,0 +1,1 @@
+"""Bring a prepared application before the board, with a proposal and a brief."""

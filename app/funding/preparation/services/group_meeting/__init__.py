@@ -1,0 +1,1 @@
+"""A preparatory group's meeting: its summons, attendance and positions."""

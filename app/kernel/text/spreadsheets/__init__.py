@@ -1,0 +1,1 @@
+"""Read and write Excel workbooks, CSV files and pasted cells."""

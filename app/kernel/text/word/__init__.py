@@ -1,0 +1,1 @@
+"""Read the text of a Word file as a person sees it."""

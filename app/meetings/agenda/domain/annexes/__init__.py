@@ -1,0 +1,1 @@
+"""Annexes: references to them, offers of them, and their withdrawal. Pure."""

@@ -1,0 +1,1 @@
+"""The agenda's items: their kinds, headings, numbers and cases. Pure."""

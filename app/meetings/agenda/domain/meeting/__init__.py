@@ -1,0 +1,1 @@
+"""The meeting itself: its states, hours, next step and changes. Pure."""

@@ -1,0 +1,1 @@
+"""The summons (kallelse): its deadline, revisions, personal links and replies. Pure."""

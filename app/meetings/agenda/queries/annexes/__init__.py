@@ -1,0 +1,1 @@
+"""Queries on annexes that have been shared or withdrawn."""

@@ -1,0 +1,1 @@
+"""Queries on agenda items and waiting matters."""

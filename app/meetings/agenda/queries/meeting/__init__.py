@@ -1,0 +1,1 @@
+"""Queries on meetings, and on who knows their time and place."""

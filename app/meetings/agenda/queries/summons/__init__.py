@@ -1,0 +1,1 @@
+"""Queries on the summons: its recipients, delivery, papers and replies."""

@@ -1,0 +1,1 @@
+"""Pages that show, offer and withdraw annexes."""

@@ -1,0 +1,1 @@
+"""Pages that list, plan and show meetings."""

@@ -1,0 +1,1 @@
+"""Pages for sending, reading and answering the summons."""

@@ -1,0 +1,1 @@
+"""Add, refer to and withdraw annexes."""

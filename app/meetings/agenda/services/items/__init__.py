@@ -1,0 +1,1 @@
+"""Add, change and remove agenda items, and keep the queue of waiting matters."""

@@ -1,0 +1,1 @@
+"""Plan, move and cancel meetings, and notify people of it."""

@@ -1,0 +1,1 @@
+"""Send and revise the summons, and record the replies."""

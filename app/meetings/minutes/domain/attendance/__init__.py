@@ -1,0 +1,1 @@
+"""Who attends and serves at each §: quorum, substitutes and jäv. Pure."""

@@ -1,0 +1,1 @@
+"""The course of a meeting: its steps, adjournment to another day, and its close. Pure."""

@@ -1,0 +1,1 @@
+"""The checks and questions before the minutes are locked. Pure."""

@@ -1,0 +1,1 @@
+"""Who signs the minutes, and for which §§. Pure."""

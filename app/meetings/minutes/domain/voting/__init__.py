@@ -1,0 +1,1 @@
+"""Motions, the chair's questions, ballots and reservations. Pure."""

@@ -1,0 +1,1 @@
+"""Pages for the roll call, arrivals and departures."""

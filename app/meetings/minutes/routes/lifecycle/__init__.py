@@ -1,0 +1,1 @@
+"""Pages for a meeting that is already held or was interrupted, and the progress bar."""

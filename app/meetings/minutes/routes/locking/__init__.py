@@ -1,0 +1,1 @@
+"""The page that locks the minutes, and the notes in its margin."""

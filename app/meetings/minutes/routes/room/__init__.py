@@ -1,0 +1,1 @@
+"""The pages that are open in the room during the meeting."""

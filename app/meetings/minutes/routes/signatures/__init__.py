@@ -1,0 +1,1 @@
+"""Pages for immediate attestation, and for signing in the place of another."""

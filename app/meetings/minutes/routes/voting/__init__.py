@@ -1,0 +1,1 @@
+"""Pages for motions, ballots and reservations."""

@@ -1,0 +1,1 @@
+"""Record who attends, arrives, leaves, serves or is recused."""

@@ -1,0 +1,1 @@
+"""Record what a § decides, and warn of what speaks against it."""

@@ -1,0 +1,1 @@
+"""Open, interrupt and close a meeting, and correct those steps."""

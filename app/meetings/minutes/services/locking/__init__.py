@@ -1,0 +1,1 @@
+"""Lock the minutes for signing, and unlock them."""

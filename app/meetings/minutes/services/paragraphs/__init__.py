@@ -1,0 +1,1 @@
+"""Write the §§: their text, order, files and cases."""

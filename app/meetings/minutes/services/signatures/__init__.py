@@ -1,0 +1,1 @@
+"""Appoint those who sign the minutes, and record their signatures."""

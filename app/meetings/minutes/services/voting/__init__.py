@@ -1,0 +1,1 @@
+"""Record motions, ballots and reservations."""
