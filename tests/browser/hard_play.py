@@ -6,7 +6,7 @@ from typing import Any
 
 from playwright.sync_api import expect
 
-from app.meetings.minutes.domain.attendance.roster_text import GROUND_WORDS
+from app.meetings.minutes.domain.attendance.recusal_text import GROUND_WORDS
 from app.meetings.minutes.domain.terms import RecusalGround
 from tests.browser import acts
 from tests.browser.acts import Visitor

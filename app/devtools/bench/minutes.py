@@ -13,7 +13,7 @@ from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.documents.kinds import PROTOKOLL
 from app.meetings.agenda.queries import get_meeting_on
-from app.meetings.minutes.domain.locking.freeze_checks import SignerFacts, list_signers
+from app.meetings.minutes.domain.signatures.signers import SignerFacts, list_signers
 from app.meetings.minutes.models import Attendance, Paragraph
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.services.access import build_current_context

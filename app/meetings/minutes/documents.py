@@ -11,15 +11,21 @@ from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.corrections.domain import list_paragraph_texts
 from app.meetings.minutes.domain import sentences
-from app.meetings.minutes.domain.attendance import roster_text
+from app.meetings.minutes.domain.attendance import recusal_text, roster_text
 from app.meetings.minutes.domain.decision import outcomes, quick_outcomes
 from app.meetings.minutes.domain.decision.printed_proposal import list_printed_proposal
 from app.meetings.minutes.domain.decision.standard_clauses import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
 from app.meetings.minutes.domain.lifecycle import adjournment_days
 from app.meetings.minutes.domain.locking import freeze_checks
+from app.meetings.minutes.domain.signatures.signers import (
+    build_signature_row,
+    format_signed_spans,
+    is_chair_and_secretary,
+    list_signers,
+)
 from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
-from app.meetings.minutes.domain.voting import deliberation_text
+from app.meetings.minutes.domain.voting import deliberation_text, reservations
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
@@ -30,7 +36,7 @@ _STOCK_SENTENCES = {quick_outcomes.NO_INFORMATION, quick_outcomes.NO_OTHER_QUEST
 def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Build the context of the minutes, which is frozen with them and shown on their page."""
     lists = roster_text.build_roster(facts)
-    signers = freeze_checks.list_signers(facts)
+    signers = list_signers(facts)
     days = adjournment_days.format_dates_in_words(facts)
     meeting_name = f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde {days}"
     return {
@@ -49,10 +55,8 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
         "paragrafspann": facts.span,
         "beslut_forst": facts.charter.decision_first,
         "underskrifter": [
-            freeze_checks.build_signature_row(
-                signer,
-                wrote_too=freeze_checks.is_chair_and_secretary(facts, signer),
-                spans=freeze_checks.format_signed_spans(facts, signer),
+            build_signature_row(
+                signer, wrote_too=is_chair_and_secretary(facts, signer), spans=format_signed_spans(facts, signer)
             )
             for signer in signers
         ],
@@ -254,15 +258,15 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
         "dnr": paragraph.case_number,
         "omedelbart_justerad": outcomes.immediate_sentence(paragraph),
         "narvaro": opening_sentences(facts, paragraph.place),
-        "jav": list(roster_text.recusal_sentences(facts, paragraph.place)),
+        "jav": list(recusal_text.recusal_sentences(facts, paragraph.place)),
         "bakgrund": parse_prose(paragraph.background),
         "forslag_inledning": proposal_lead if proposal else "",
         "forslag": list(proposal),
         **deliberation_text.build_deliberation_context(facts, paragraph),
         "beslut_inledning": _strip_colon(charter.decision_words) if paragraph.clauses else "",
         "beslut": list(paragraph.clauses),
-        "reservationer_rubrik": deliberation_text.reservation_heading(facts, paragraph.place),
-        "reservationer": list(deliberation_text.reservation_sentences(facts, paragraph.place)),
+        "reservationer_rubrik": reservations.reservation_heading(facts, paragraph.place),
+        "reservationer": list(reservations.reservation_sentences(facts, paragraph.place)),
         "anteckningar": [
             *filter(None, [paragraph.draft.upholding]),
             *deliberation_text.statement_sentences(facts, paragraph.place),
@@ -303,7 +307,7 @@ def list_generated_sentences(facts: MinutesFacts, place: int) -> list[str]:
     return [
         *opening_sentences(facts, place),
         *sentences.leaving_sentences(facts, place),
-        *roster_text.recusal_sentences(facts, place),
+        *recusal_text.recusal_sentences(facts, place),
     ]
 
 

@@ -16,8 +16,8 @@ from app.decisions.matters.queries import evidence
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes.domain.attendance import seat_checks
+from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.room.big_screen import needs_quorum
 
 # Added to a sentence when the number of seats is only estimated from the register, and the office has not confirmed it.
 ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är inte bekräftat för den dagen."

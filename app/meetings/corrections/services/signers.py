@@ -15,7 +15,7 @@ from app.meetings.corrections.domain import CORRECTOR_WORDS, FIRST_PAGE, FIRST_P
 from app.meetings.corrections.models import CorrectionProposal, CorrectionSignature
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.attendance.presence import is_recused_in_any_part
-from app.meetings.minutes.domain.locking.freeze_checks import list_appointed_signers
+from app.meetings.minutes.domain.signatures.signers import list_appointed_signers
 from app.meetings.minutes.domain.terms import ATTESTED, SignerRole, format_signer_title
 
 if TYPE_CHECKING:

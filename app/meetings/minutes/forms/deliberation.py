@@ -42,7 +42,7 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.voting import ballots, deliberation_text, question_wording, vote_count
+from app.meetings.minutes.domain.voting import ballots, deliberation_text, question_wording, reservations, vote_count
 from app.meetings.minutes.domain.voting.motions import MOTION_WORDS, TAKES_SIDES, list_possible_movers, motion_sentence
 from app.meetings.minutes.domain.voting.question_results import list_answers, list_pending, name_question
 from app.meetings.minutes.forms import NOBODY, build_person_choices
@@ -285,7 +285,7 @@ class DissentForm(ActForm):
         else:
             motion_id = _FOR_PROPOSAL if dissent.is_for_proposal else dissent.motion_id or NOBODY
             form = cls.filled(paragraph, dissent, person=[dissent.attendee_id], motion=motion_id)
-        form.person.choices = build_person_choices(deliberation_text.list_possible_dissenters(facts, paragraph.place))
+        form.person.choices = build_person_choices(reservations.list_possible_dissenters(facts, paragraph.place))
         has_proposal = paragraph.proposal or paragraph.draft.parts or (dissent and dissent.is_for_proposal)
         proposal = {str(_FOR_PROPOSAL): "Förslaget"} if has_proposal else {}
         form.motion.choices = {str(NOBODY): "Inget yrkande", **proposal} | {

@@ -6,8 +6,8 @@ from wtforms.validators import InputRequired
 from app.kernel.http.forms import EnumRadioField, Form
 from app.kernel.text.swedish import capfirst
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.locking.freeze_checks import SignerFacts
 from app.meetings.minutes.domain.signatures import substitute_signers
+from app.meetings.minutes.domain.signatures.signers import SignerFacts
 from app.meetings.minutes.domain.terms import ABSENCE_WORDS, SignerAbsence
 from app.meetings.minutes.forms.attendance import coerce_choice_id
 

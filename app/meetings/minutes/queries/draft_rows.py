@@ -18,7 +18,8 @@ from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries.summons.guests import select_invited, select_part
 from app.meetings.minutes import models
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
-from app.meetings.minutes.domain.locking.freeze_checks import Unfinished, UnlistedNumber
+from app.meetings.minutes.domain.locking.freeze_checks import Unfinished
+from app.meetings.minutes.domain.locking.number_gaps import UnlistedNumber
 from app.meetings.minutes.domain.terms import series_of
 from app.meetings.minutes.queries.frozen_versions import listed_states, meeting_end_date
 

@@ -16,7 +16,7 @@ from app.kernel.database import audit_log, secrecy
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import documents, queries
-from app.meetings.minutes.domain.attendance.roster_text import former_recusal_sentences
+from app.meetings.minutes.domain.attendance.recusal_text import former_recusal_sentences
 from app.meetings.minutes.domain.decision.decision_list import ListedDecision
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.signatures.immediate_attestation import (

@@ -14,7 +14,7 @@ from app.kernel.database import audit_log, erasure
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.locking.freeze_checks import SignerFacts, list_signers
+from app.meetings.minutes.domain.signatures.signers import SignerFacts, list_signers
 from app.meetings.minutes.domain.terms import SignerRole
 from app.meetings.review import notifications, queries
 from app.meetings.review.models import REMOVED_COMMENT, DraftRequest, ReviewComment

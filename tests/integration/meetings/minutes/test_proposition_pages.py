@@ -3,8 +3,8 @@
 import pytest
 
 from app.meetings.minutes.domain.terms import MotionKind
-from app.meetings.minutes.domain.voting.deliberation_text import dissent_sentences
 from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
+from app.meetings.minutes.domain.voting.reservations import dissent_sentences
 from tests.factories.minutes import SeedMeeting
 from tests.integration.meetings.minutes.test_deliberation_pages import (
     APPROVED,

@@ -6,7 +6,7 @@ import pytest
 
 from app.kernel.core.actor import Role
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.minutes.domain.attendance.roster_text import recusal_sentences
+from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
 from tests.factories.minutes import SeedMeeting, add_change, mark_present

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import time
 
+from app.meetings.minutes.domain.decision.paragraph_status import ProgressMark, compute_progress_mark
 from app.meetings.minutes.domain.facts import (
     ActKind,
     BallotFacts,
@@ -13,7 +14,6 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.room.big_screen import ProgressMark, compute_progress_mark
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, MotionKind, Severity, StatementKind
 from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, describe_act, list_acts
 from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION

@@ -7,17 +7,16 @@ import pytest
 
 from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
 from app.meetings.minutes.domain.locking.freeze_checks import (
     Unfinished,
     attestation_dates,
     check_earlier_meetings,
     filter_blocking,
-    format_signed_spans,
     freezing_problems,
-    list_signers,
 )
-from app.meetings.minutes.domain.room.big_screen import needs_quorum
 from app.meetings.minutes.domain.signatures.immediate_attestation import list_changes_since_frozen
+from app.meetings.minutes.domain.signatures.signers import format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Outcome, Severity, SignerRole
 from tests.unit.decisions.public_minutes import data
 from tests.unit.meetings.minutes.people import (

@@ -14,10 +14,10 @@ from app.meetings.minutes.domain.decision.outcomes import (
     outcome_problems,
     untreated_problems,
 )
+from app.meetings.minutes.domain.decision.paragraph_status import lacks_decision
 from app.meetings.minutes.domain.decision.standard_clauses import Ending, outcome_clause
 from app.meetings.minutes.domain.facts import Break
 from app.meetings.minutes.domain.locking.freeze_checks import freezing_problems
-from app.meetings.minutes.domain.room.big_screen import lacks_decision
 from app.meetings.minutes.domain.terms import Outcome
 from tests.unit.meetings.minutes.people import board, minutes, paragraph
 

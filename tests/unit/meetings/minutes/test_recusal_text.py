@@ -11,12 +11,8 @@ from app.meetings.minutes.domain.attendance.presence import (
     has_recusal,
     was_ruled_not_recused,
 )
-from app.meetings.minutes.domain.attendance.roster_text import (
-    build_roster,
-    build_roster_at,
-    format_recusal_ground,
-    recusal_sentences,
-)
+from app.meetings.minutes.domain.attendance.recusal_text import format_recusal_ground, recusal_sentences
+from app.meetings.minutes.domain.attendance.roster_text import build_roster, build_roster_at
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling

@@ -6,14 +6,14 @@ from datetime import date, time
 from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
 from app.meetings.minutes.domain.attendance.roster_text import (
     build_roster,
     build_roster_at,
     format_presence_spans,
     list_quorum_runs,
-    recusal_sentences,
 )
-from app.meetings.minutes.domain.room.big_screen import compute_progress_mark
+from app.meetings.minutes.domain.decision.paragraph_status import compute_progress_mark
 from app.meetings.minutes.domain.sentences import (
     agenda_clause,
     attestation_sentence,

@@ -15,9 +15,9 @@ from app.meetings.minutes.domain.attendance.presence import (
     PresenceTable,
     Service,
     compute_presence,
-    list_available_substitutes,
     list_movements,
 )
+from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes
 from app.meetings.minutes.domain.decision.quick_outcomes import ROLL_CALL_HEADINGS
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import MOVEMENTS, ChangeKind, group_into_runs

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 from app.association.register.domain import RecusalHint
 from app.meetings.minutes.domain.attendance.presence import Attendee
-from app.meetings.minutes.domain.attendance.roster_text import list_recusals_at
+from app.meetings.minutes.domain.attendance.recusal_text import list_recusals_at
 from app.meetings.minutes.domain.facts import MinutesFacts
 
 

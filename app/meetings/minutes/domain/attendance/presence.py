@@ -1,6 +1,6 @@
 """Who attends and who serves at every § of a meeting. Pure.
 
-Rules F13/K11 and K14 (quorum per §), K10 (co-opted and guests never count), SUB (substitutes), ATT
+Rules K14 (quorum per §), K10 (co-opted and guests never count), SUB (substitutes), ATT
 (who chairs and who takes the minutes at each §).
 """
 
@@ -10,6 +10,7 @@ from datetime import time
 from enum import IntEnum
 from functools import cached_property, partial
 
+from app.association.organisation.domain.quorum import Quorum
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling, Run
 
@@ -111,30 +112,6 @@ class Service:
 
     person: Attendee
     replaces: Attendee | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class Quorum:
-    """How many of the ordinary seats are filled at a § (rule F13/K11)."""
-
-    serving: int
-    seats: int
-
-    @property
-    def reached(self) -> bool:
-        """Whether more than half of the seats are filled; vacant ones count in the total."""
-        return 2 * self.serving > self.seats
-
-    @property
-    def mark(self) -> str:
-        """The style of the tag that shows ``text``."""
-        return "done" if self.reached else "late"
-
-    @property
-    def text(self) -> str:
-        """Return "7 av 8, beslutsför"."""
-        word = "beslutsför" if self.reached else "inte beslutsför"
-        return f"{self.serving} av {self.seats}, {word}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -412,47 +389,6 @@ def find_claimed_seat(person: Attendee, place: int, question: str = "") -> int |
         if change.kind is ChangeKind.SERVING and change.covers(place, question):
             return change.replaces_id
     return person.replaces_id or NO_CLAIM
-
-
-def list_available_substitutes(
-    table: PresenceTable, place: int, absent: Attendee, question: str = "", *, called: bool = False
-) -> list[Attendee]:
-    """List the substitutes who may serve for an absent regular, in call order (rule SUB).
-
-    Those of the same member organisation come first. Only those not already serving are listed, and
-    only those present unless they are ``called`` in.
-    """
-    serving_ids = {service.person.id for service in table.serving(place, question)}
-    available = [
-        person
-        for person in table.attendees
-        if person.substitute
-        and person.id not in serving_ids
-        and (called or table.presence_of(person, place, question) is Presence.WHOLE)
-    ]
-    organisation_id = absent.member_organisation_id
-    return sorted(
-        available, key=lambda p: (p.member_organisation_id != organisation_id or organisation_id is None, p.position)
-    )
-
-
-def list_returned_to_service(table: PresenceTable) -> list[Attendee]:
-    """Return the people who left, not for recusal, and later served again (rule SUB warns)."""
-    returned = []
-    for person in table.attendees:
-        served = [place for place, _ in table.places_served(person)]
-        if served and left_after_serving(table, person, served[-1]):
-            returned.append(person)
-    return returned
-
-
-def left_after_serving(table: PresenceTable, person: Attendee, place: int) -> bool:
-    """Return whether a person served and then left before a §, other than recused (SUB)."""
-    served = [earlier_place for earlier_place, _ in table.places_served(person)]
-    return any(
-        table.presence_of(person, earlier_place) is Presence.AWAY and not has_recusal(person, earlier_place)
-        for earlier_place in range(min(served, default=place), place)
-    )
 
 
 def list_services_during(table: PresenceTable, person: Attendee, recusal: Change) -> list[tuple[Attendee, Change]]:

@@ -7,11 +7,12 @@ from collections.abc import Container, Iterator, Sequence
 from datetime import date
 
 from app.association.organisation.domain.offices import covers
+from app.association.organisation.domain.quorum import Quorum
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.text.swedish import format_day, join_words
-from app.meetings.minutes.domain.attendance.presence import PresenceTable, Quorum
+from app.meetings.minutes.domain.attendance.presence import PresenceTable
+from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.room.big_screen import needs_quorum
 from app.meetings.minutes.domain.terms import FixLocation, Problem
 
 

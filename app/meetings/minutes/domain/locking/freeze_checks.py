@@ -1,14 +1,13 @@
-"""What must be there before minutes are frozen, who signs, why numbers are missing. Pure."""
+"""What must be there before the minutes are frozen, and by when they are to be signed. Pure."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
-from typing import Any
 
 from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.domain import MeetingState, StandingPart
-from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable, has_recusal
+from app.meetings.agenda.domain import StandingPart
+from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable
 from app.meetings.minutes.domain.attendance.roster_checks import (
     check_contradictions,
     check_paragraph_duties,
@@ -17,6 +16,7 @@ from app.meetings.minutes.domain.attendance.roster_checks import (
 )
 from app.meetings.minutes.domain.decision.decision_checks import decision_problems
 from app.meetings.minutes.domain.decision.outcomes import break_problems, outcome_problems, untreated_problems
+from app.meetings.minutes.domain.decision.paragraph_status import is_unread, lacks_decision, needs_quorum
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
     NO_DELIBERATION,
@@ -25,43 +25,8 @@ from app.meetings.minutes.domain.facts import (
     format_question_suffix,
 )
 from app.meetings.minutes.domain.lifecycle.adjournment_days import check_sittings, warn_of_times
-from app.meetings.minutes.domain.room.big_screen import is_unread, lacks_decision, needs_quorum
-from app.meetings.minutes.domain.terms import (
-    SIGNER_WORDS,
-    Capacity,
-    ChangeKind,
-    FixLocation,
-    Outcome,
-    Problem,
-    Severity,
-    SignerAbsence,
-    SignerRole,
-    format_signer_title,
-)
+from app.meetings.minutes.domain.terms import FixLocation, Outcome, Problem, Severity
 from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, warn_of_missing_propositions
-
-
-@dataclass(frozen=True, slots=True)
-class SignerFacts:
-    """Somebody who is to sign, and why (rule ATT)."""
-
-    person_id: int
-    name: str
-    role: SignerRole
-    replaced: Attendee | None = None  # whose role it is, when this person signs instead
-
-    @property
-    def replaced_name(self) -> str:
-        return self.replaced.name if self.replaced else ""
-
-    @property
-    def replaced_because(self) -> SignerAbsence | None:
-        return self.replaced.unsigned_because if self.replaced else None
-
-    @property
-    def title(self) -> str:
-        """What stands after the name: the role, or whose place the person signs in and why."""
-        return format_signer_title(self.role, self.replaced_name, self.replaced_because)
 
 
 def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] = ()) -> list[Problem]:
@@ -117,100 +82,6 @@ def check_earlier_meetings(earlier: Iterable[Unfinished]) -> list[Problem]:
 def filter_blocking(problems: Iterable[Problem]) -> list[Problem]:
     """Return the problems that stop the freezing."""
     return [problem for problem in problems if problem.weight is Severity.ERROR]
-
-
-def list_signers(facts: MinutesFacts) -> list[SignerFacts]:
-    """List those who are to sign the minutes: the appointed signers, or their stand-ins (rule ATT)."""
-    return with_stand_ins(facts, list_appointed_signers(facts))
-
-
-def with_stand_ins(facts: MinutesFacts, appointed: Iterable[SignerFacts]) -> list[SignerFacts]:
-    """Return the signers, with each stand-in in the place of the one who cannot sign."""
-    signers = []
-    for signer in appointed:
-        attendee = facts.by_person(signer.person_id)
-        stand_in = facts.attendee(attendee.signing_stand_in_id)
-        signers.append(SignerFacts(stand_in.person_id, stand_in.name, signer.role, attendee) if stand_in else signer)
-    return signers
-
-
-def list_appointed_signers(facts: MinutesFacts) -> list[SignerFacts]:
-    """List the signers that the meeting made, once each: chairs, secretaries and attesters (rule ATT).
-
-    Somebody who both chaired and took the minutes signs as chair. An attester who chaired or took
-    the minutes for a few §§ signs as attester.
-    """
-    table = facts.table
-    chairs = [table.chair(place, question) for place in table.every for question in table.questions_at(place)]
-    secretaries = [table.secretary(place, question) for place in table.every for question in table.questions_at(place)]
-    signer_facts = [
-        SignerFacts(person.person_id, person.name, role)
-        for person in facts.attendees
-        if (role := _choose_signer_role(person, led=person in chairs, wrote=person in secretaries)) is not None
-    ]
-    return sorted(signer_facts, key=lambda signer: list(SignerRole).index(signer.role))
-
-
-def _choose_signer_role(person: Attendee, *, led: bool, wrote: bool) -> SignerRole | None:
-    if person.attests and not person.takes_minutes:
-        return SignerRole.ATTESTER
-    if led:
-        return SignerRole.CHAIR
-    if wrote:
-        return SignerRole.SECRETARY
-    return SignerRole.ATTESTER if any(change.kind is ChangeKind.ATTESTING for change in person.changes) else None
-
-
-def format_signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
-    """Return the §§ that a signature covers, "§§ 57–63, 65–70"; empty when it covers all."""
-    places = list_places_to_sign(facts, signer)
-    return "" if len(places) == len(facts.paragraphs) else facts.spans(places)
-
-
-def list_places_to_sign(facts: MinutesFacts, signer: SignerFacts) -> list[int]:
-    """List the §§ that a signature covers (rule ATT).
-
-    Chairs and secretaries sign the §§ they chaired or recorded, and a stand-in those of them that
-    they served at. Nobody signs a § they were recused from.
-    """
-    table = facts.table
-    person = signer.replaced or facts.by_person(signer.person_id)
-    places = [place for place in table.every if person in (*table.on_duty(place), *facts.attesters_at(place))]
-    if signer.replaced:
-        witnessed = list_places_witnessed(facts, facts.by_person(signer.person_id), signer.role)
-        places = [place for place in places if place in witnessed]
-    return [place for place in places if not has_recusal(person, place)]
-
-
-def list_places_witnessed(facts: MinutesFacts, person: Attendee, role: SignerRole) -> list[int]:
-    """List the §§ that somebody could sign in another's place. An official serves only in a secretary's."""
-    table = facts.table
-    if role is SignerRole.SECRETARY and person.capacity is Capacity.OFFICIAL:
-        places = [place for place in table.every if table.overall_presence(person, place)]
-    else:
-        places = [place for place in table.every if person in table.servers(place)]
-    return [place for place in places if not has_recusal(person, place)]
-
-
-def is_chair_and_secretary(facts: MinutesFacts, signer: SignerFacts) -> bool:
-    """Return whether a signing chair also took the minutes (rule ATT)."""
-    secretary_ids = [person.person_id for person, _ in facts.table.secretaries]
-    return signer.role is SignerRole.CHAIR and signer.person_id in secretary_ids
-
-
-def build_signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> dict[str, Any]:
-    """Build a document's signature line; the role may be "ordförande och sekreterare"."""
-    role = signer.title
-    if wrote_too:
-        role = f"{role} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
-    return {
-        "namn": signer.name,
-        "roll": role,
-        "organisation": "",
-        "text": f"{signer.name}, {role}",
-        "paragrafer": spans,
-        "justerat": "",
-    }
 
 
 def _check_roles(facts: MinutesFacts) -> Iterator[Problem]:
@@ -416,75 +287,3 @@ class AttestedMinutes:
     dates: str  # as printed: "2016-11-18", or from the first day to the last
     paragraph_id: int | None = None  # the § of an immediate attestation (rule IMM)
     is_transcript: bool = False  # they were signed outside Klubba
-
-
-@dataclass(frozen=True, slots=True)
-class UnlistedNumber:
-    """A § number left out of the list of decisions, because its minutes are unfinished."""
-
-    body_id: int
-    number: int
-    held_on: date
-    state: MeetingState
-    unlocked: bool  # the minutes have been frozen and opened again
-
-
-@dataclass(frozen=True, slots=True)
-class Gap:
-    """A run of a body's § numbers that are missing for the same reason."""
-
-    body_id: int
-    first: int
-    last: int
-    reason: str
-
-
-_REASON_BEFORE_KLUBBA = "Numren gavs innan protokollen började föras här."
-_REASON_NOT_IN_MINUTES = (
-    "Numret finns inte i något protokoll här. Ett nummer som har getts används aldrig en gång till."
-)
-
-
-def find_number_gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]) -> list[Gap]:
-    """List the gaps in each body's series of § numbers, with the reason for each (NUM).
-
-    ``listed`` is (body id, number) of every § in the list.
-    """
-    listed_by_body: dict[int, set[int]] = {}
-    for body_id, number in listed:
-        listed_by_body.setdefault(body_id, set()).add(number)
-    reasons_by_body: dict[int, dict[int, str]] = {}
-    for unlisted_number in unlisted:
-        reasons = reasons_by_body.setdefault(unlisted_number.body_id, {})
-        reasons[unlisted_number.number] = _describe_unlisted(unlisted_number)
-    gaps = []
-    for body_id in sorted({*listed_by_body, *reasons_by_body}):
-        gaps += _find_body_gaps(body_id, listed_by_body.get(body_id, set()), reasons_by_body.get(body_id, {}))
-    return gaps
-
-
-def _describe_unlisted(unlisted: UnlistedNumber) -> str:
-    subject = f"Protokollet från den {format_day(unlisted.held_on)}"
-    if unlisted.state is MeetingState.FROZEN:
-        return f"{subject} är låst men inte justerat."
-    if unlisted.unlocked:
-        return f"{subject} är upplåst och skrivs igen. Paragraferna behåller sina nummer."
-    return (
-        f"{subject} skrivs. Numren gavs när en paragraf skulle justeras omedelbart, tillsammans med dem som står före."
-    )
-
-
-def _find_body_gaps(body_id: int, listed_numbers: set[int], reasons_by_number: Mapping[int, str]) -> list[Gap]:
-    known_numbers = listed_numbers | set(reasons_by_number)
-    body_gaps: list[Gap] = []
-    for number in range(1, max(known_numbers) + 1):
-        if number in listed_numbers:
-            continue
-        reason = reasons_by_number.get(number) or (
-            _REASON_BEFORE_KLUBBA if number < min(known_numbers) else _REASON_NOT_IN_MINUTES
-        )
-        if body_gaps and body_gaps[-1].last == number - 1 and body_gaps[-1].reason == reason:
-            body_gaps[-1] = Gap(body_id, body_gaps[-1].first, number, reason)
-        else:
-            body_gaps.append(Gap(body_id, number, number, reason))
-    return body_gaps

@@ -15,7 +15,7 @@ from app.kernel.text.swedish import mentions_name
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.attendance.arrivals import is_attending
 from app.meetings.minutes.domain.attendance.presence import Attendee
-from app.meetings.minutes.domain.attendance.roster_text import list_recusals_at
+from app.meetings.minutes.domain.attendance.recusal_text import list_recusals_at
 from app.meetings.minutes.domain.decision.decision_result import Clause, Decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind, ClauseSource, Outcome

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.locking.freeze_checks import (
+from app.meetings.minutes.domain.signatures.signers import (
     SignerFacts,
     list_appointed_signers,
     list_places_to_sign,

@@ -23,7 +23,7 @@ from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, routes
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.decision.decision_list import KIND_FILTERS, ListedDecision, shorten_clause
-from app.meetings.minutes.domain.locking.freeze_checks import find_number_gaps
+from app.meetings.minutes.domain.locking.number_gaps import find_number_gaps
 from app.meetings.minutes.queries import draft_rows, frozen_versions
 from app.meetings.minutes.services import access
 

@@ -17,15 +17,10 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.minutes import queries, routes, services
-from app.meetings.minutes.domain.attendance.presence import (
-    Attendee,
-    Change,
-    PresenceTable,
-    left_after_serving,
-    list_available_substitutes,
-)
+from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable
+from app.meetings.minutes.domain.attendance.recusal_text import format_recusal_ground, list_recusals_at
 from app.meetings.minutes.domain.attendance.roster_checks import PARTIAL_MATTER_ADVICE
-from app.meetings.minutes.domain.attendance.roster_text import format_recusal_ground, list_recusals_at
+from app.meetings.minutes.domain.attendance.substitutes import left_after_serving, list_available_substitutes
 from app.meetings.minutes.domain.decision.outcomes import describe_outcome, format_break
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
 from app.meetings.minutes.domain.lifecycle.adjournment_days import format_day_break

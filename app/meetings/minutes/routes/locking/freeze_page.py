@@ -16,13 +16,9 @@ from app.meetings.minutes import policies, queries, routes
 from app.meetings.minutes.documents import compute_attestation_dates
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.lifecycle.adjournment_days import warn_of_times
-from app.meetings.minutes.domain.locking.freeze_checks import (
-    SignerFacts,
-    filter_blocking,
-    format_signed_spans,
-    list_signers,
-)
+from app.meetings.minutes.domain.locking.freeze_checks import filter_blocking
 from app.meetings.minutes.domain.locking.unconfirmed_defaults import with_closing
+from app.meetings.minutes.domain.signatures.signers import SignerFacts, format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeClosedForm, FreezeForm
 from app.meetings.minutes.routes.locking.margin_notes import (

@@ -17,8 +17,8 @@ from app.meetings.minutes.domain.attendance import arrivals
 from app.meetings.minutes.domain.attendance.earlier_recusals import list_earlier_recusals
 from app.meetings.minutes.domain.attendance.presence import Attendee, has_recusal, was_ruled_not_recused
 from app.meetings.minutes.domain.decision import quick_outcomes
+from app.meetings.minutes.domain.decision.paragraph_status import ProgressMark, compute_progress_mark
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.room.big_screen import ProgressMark, compute_progress_mark
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Severity
 from app.meetings.minutes.domain.voting.deliberation_text import list_acts
 from app.meetings.minutes.forms import NewParagraphForm

@@ -19,13 +19,9 @@ from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import documents, queries, routes
 from app.meetings.minutes.domain.decision.decision_checks import decision_problems
+from app.meetings.minutes.domain.decision.paragraph_status import compute_progress_mark, list_undecided
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.room.big_screen import (
-    build_wall,
-    compute_progress_mark,
-    list_recused_names,
-    list_undecided,
-)
+from app.meetings.minutes.domain.room.big_screen import build_wall, list_recused_names
 from app.meetings.minutes.domain.room.chair_script import SIDES, build_chair_prompt, may_undo
 from app.meetings.minutes.domain.terms import Outcome, Severity
 from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, list_acts

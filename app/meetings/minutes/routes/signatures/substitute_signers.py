@@ -12,7 +12,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.meetings.minutes import policies, queries, routes
-from app.meetings.minutes.domain.locking.freeze_checks import list_appointed_signers
+from app.meetings.minutes.domain.signatures.signers import list_appointed_signers
 from app.meetings.minutes.domain.signatures.substitute_signers import find_appointed_signer
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.forms.substitute_signers import StandInForm
@@ -21,7 +21,7 @@ from app.meetings.minutes.services.signatures import substitute_signers
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.domain.facts import MinutesFacts
-    from app.meetings.minutes.domain.locking.freeze_checks import SignerFacts
+    from app.meetings.minutes.domain.signatures.signers import SignerFacts
     from app.meetings.minutes.models import MinutesVersion
 
 

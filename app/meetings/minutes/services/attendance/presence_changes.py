@@ -14,12 +14,8 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.attendance import roster_checks
 from app.meetings.minutes.domain.attendance.arrivals import list_repeats
-from app.meetings.minutes.domain.attendance.presence import (
-    Attendee,
-    Change,
-    list_available_substitutes,
-    list_services_during,
-)
+from app.meetings.minutes.domain.attendance.presence import Attendee, Change, list_services_during
+from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes
 from app.meetings.minutes.domain.facts import MinutesFacts, strip_question_prefix
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange

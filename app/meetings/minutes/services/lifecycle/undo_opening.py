@@ -22,11 +22,11 @@ from app.meetings.agenda.queries.summons.sent_papers import withdrawn_cases
 from app.meetings.agenda.services.items.agenda import syncing_previous_minutes
 from app.meetings.agenda.services.items.secrecy_marks import keeping_items_secret
 from app.meetings.minutes import models, queries
-from app.meetings.minutes.domain.attendance import roster_text
+from app.meetings.minutes.domain.attendance import recusal_text
 from app.meetings.minutes.domain.decision.outcomes import list_decided
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ATTESTED
-from app.meetings.minutes.domain.voting import deliberation_text
+from app.meetings.minutes.domain.voting import deliberation_text, reservations
 from app.meetings.minutes.domain.voting.ballots import compute_result
 from app.meetings.minutes.domain.voting.motions import motion_sentences
 from app.meetings.minutes.queries import draft_rows
@@ -103,14 +103,14 @@ def _list_deliberation_texts(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
     """List the texts of a §'s recusals, motions, propositions, ballots, reservations and statements."""
     place = paragraph.place
     deliberation = paragraph.deliberation
-    texts = [*roster_text.recusal_sentences(facts, place), *motion_sentences(facts, place)]
+    texts = [*recusal_text.recusal_sentences(facts, place), *motion_sentences(facts, place)]
     texts += [motion.text for motion in deliberation.motions if motion.withdrawn]
     for proposition in deliberation.propositions:
         texts += [proposition.asked, proposition.found]
     for ballot in deliberation.ballots:
         texts += [ballot.yes_means, ballot.no_means]
     texts += [compute_result(facts, place, ballot).sentence for ballot in deliberation.ballots]
-    texts += deliberation_text.reservation_sentences(facts, place)
+    texts += reservations.reservation_sentences(facts, place)
     texts += deliberation_text.statement_sentences(facts, place)
     return [str(text) for text in texts if text]
 

@@ -35,13 +35,14 @@ from app.meetings.minutes.domain.attendance import seat_checks
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.lifecycle import adjournment_days
 from app.meetings.minutes.domain.locking import freeze_checks
-from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes, SignerFacts, list_signers
+from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 from app.meetings.minutes.domain.signatures.immediate_attestation import (
     build_immediate_context,
     check_immediate_paragraphs,
     immediate_problems,
     list_paragraph_signers,
 )
+from app.meetings.minutes.domain.signatures.signers import SignerFacts, list_signers
 from app.meetings.minutes.domain.signatures.substitute_signers import check_stand_ins
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, counter_name, format_label, series_of
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer

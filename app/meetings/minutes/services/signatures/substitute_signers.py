@@ -15,9 +15,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.locking.freeze_checks import SignerFacts
 from app.meetings.minutes.domain.signatures import substitute_signers
 from app.meetings.minutes.domain.signatures.immediate_attestation import list_appointed_paragraph_signers
+from app.meetings.minutes.domain.signatures.signers import SignerFacts
 from app.meetings.minutes.domain.terms import ATTESTED, SignerAbsence
 from app.meetings.minutes.services import access
 from app.meetings.minutes.services.locking import minutes_lock

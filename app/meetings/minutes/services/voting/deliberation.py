@@ -35,7 +35,14 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.terms import BallotKind, Majority, MotionKind
-from app.meetings.minutes.domain.voting import ballots, deliberation_text, motions, question_wording, vote_count
+from app.meetings.minutes.domain.voting import (
+    ballots,
+    deliberation_text,
+    motions,
+    question_wording,
+    reservations,
+    vote_count,
+)
 from app.meetings.minutes.domain.voting.question_results import find_standing, list_pending, question_of
 from app.meetings.minutes.services.access import (
     get_editable_paragraph,
@@ -552,7 +559,7 @@ def set_not_taking_part(
     on_substance = (ballot for ballot in deliberation.ballots if not vote_count.is_about_postponing(ballot))
     voter_ids = {attendee_id for ballot in on_substance for attendee_id, _ in ballot.votes}
     dissenter_ids = {dissent.attendee_id for dissent in deliberation.dissents}
-    dissenter_ids -= deliberation_text.list_beaten_postponers(locked.facts, locked.place)
+    dissenter_ids -= reservations.list_beaten_postponers(locked.facts, locked.place)
     _refuse_if_any("deliberating.has_voted", locked.facts, marked_ids & voter_ids)
     _refuse_if_any("deliberating.has_dissented", locked.facts, marked_ids & dissenter_ids)
     session.execute(delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id))
@@ -599,7 +606,7 @@ def save_dissent(
 def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
     """Refuse an ineligible or duplicate dissent, or one for a removed motion."""
     facts, deliberation = locked.facts, locked.happened
-    possible_dissenters = deliberation_text.list_possible_dissenters(facts, locked.place)
+    possible_dissenters = reservations.list_possible_dissenters(facts, locked.place)
     _require_eligible("dissent.not_taking_part", "person", facts, [dissent.attendee_id], possible_dissenters)
     if any(other.attendee_id == dissent.attendee_id and other.id != dissent.id for other in deliberation.dissents):
         raise DomainError("dissent.twice", field="person")
