@@ -9,8 +9,6 @@ all of it proposed. ``WRONG`` and ``RIGHT`` say what was done in each.
 
 import hashlib
 import sqlite3
-import sys
-import tomllib
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from datetime import UTC, date, datetime
@@ -22,20 +20,18 @@ from sqlalchemy import select
 from app import create_app
 from app.association.accounts.models import User
 from app.association.organisation.queries import get_board
-from app.decisions.matters.services import audit
 from app.funding.applications.domain import DecisionKind
 from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.services.items import agenda
-from tests.architecture.shape import ROOT
 from tests.conftest import build_settings, prepare_app
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
 from tests.factories.people import World
 from tests.releases.test_decisions import FINDINGS, SIGNED, Installation, list_links, submit
-from tests.support import releases
+from tests.support import audit_trace, releases
 from tests.support.installations import run
 
 pytestmark = releases.OLDER
@@ -161,19 +157,8 @@ def test_the_wrong_decisions_are_found_and_shown_and_the_right_ones_are_not(site
 
 
 def test_the_audit_runs_none_of_the_locks_code(site):
-    contracts = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]["contracts"]
-    (contract,) = (contract for contract in contracts if contract["id"] == "independent-audit")
-    modules, profile = set(), sys.getprofile()
-
     with site.app.app_context(), db.new_session(read_only=True) as session:
-        sys.setprofile(lambda frame, _event, _argument: modules.add(frame.f_globals.get("__name__")))
-        try:
-            audit.list_findings(session)
-        finally:
-            sys.setprofile(profile)
-
-    assert modules >= set(contract["source_modules"])
-    assert modules.isdisjoint(contract["forbidden_modules"])
+        assert audit_trace.check_independence(session) == set()
 
 
 def test_a_closed_finding_stays_closed_though_its_sentence_has_changed(site):

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from app import create_app
-from app.decisions.matters.services.quorum import ONLY_PROPOSED
+from app.decisions.matters.services.quorum_audit import ONLY_PROPOSED
 from app.kernel.core import clock
 from tests.conftest import build_settings, prepare_app
 from tests.releases.test_decisions import FINDINGS, Installation, submit

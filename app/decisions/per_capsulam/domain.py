@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
 
+from app.association.organisation.domain.quorum import has_quorum
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import StateMachine, Transition
@@ -140,11 +141,6 @@ def _guard_has_clauses(facts: AskingFacts) -> str | None:
 def _guard_deadline(facts: AskingFacts) -> str | None:
     days = (facts.deadline - facts.today).days
     return None if days >= SHORTEST_DAYS else "per_capsulam.deadline_near"
-
-
-def has_quorum(voters: int, seats: int) -> bool:
-    """Say whether more than half of the regular seats are filled (rule F13/K11), vacant ones counted."""
-    return 2 * voters > seats
 
 
 def _guard_quorum(facts: AskingFacts) -> str | None:

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
+from app.association.organisation.domain.quorum import has_quorum
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
@@ -453,7 +454,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
-    if not domain.has_quorum(len(question.counted), settings_queries.count_board_seats(session, today).seats):
+    if not has_quorum(len(question.counted), settings_queries.count_board_seats(session, today).seats):
         _end_without_decision(session, actor, question, PcEvent.STOP, _NO_QUORUM)
         return
     ruling = MatterRuling.from_json(question.ruling)

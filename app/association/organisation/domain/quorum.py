@@ -3,17 +3,21 @@
 from dataclasses import dataclass
 
 
+def has_quorum(serving: int, seats: int) -> bool:
+    """Return whether more than half of the ordinary seats are filled. Vacant ones count among ``seats``."""
+    return 2 * serving > seats
+
+
 @dataclass(frozen=True, slots=True)
 class Quorum:
-    """How many of the ordinary seats are filled at a § (rule F13/K11)."""
+    """How many of the ordinary seats are filled at a §."""
 
     serving: int
     seats: int
 
     @property
     def reached(self) -> bool:
-        """Whether more than half of the seats are filled; vacant ones count in the total."""
-        return 2 * self.serving > self.seats
+        return has_quorum(self.serving, self.seats)
 
     @property
     def mark(self) -> str:

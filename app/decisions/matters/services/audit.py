@@ -20,7 +20,7 @@ from app.decisions.matters.services.doubtful_rulings import list_unsettled
 from app.decisions.matters.services.invariants import list_violations
 from app.decisions.matters.services.legacy import FindingCandidate, list_legacy_candidates
 from app.decisions.matters.services.missing_rulings import list_named_at_meeting, list_unruled
-from app.decisions.matters.services.quorum import ONLY_PROPOSED
+from app.decisions.matters.services.quorum_audit import ONLY_PROPOSED
 from app.decisions.notice_board.queries import count_broken_postings
 from app.decisions.notice_board.services import last_day
 from app.kernel.core import clock

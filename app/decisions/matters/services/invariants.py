@@ -16,7 +16,7 @@ from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries
 from app.decisions.matters.domain import QUORUM_INVARIANT
 from app.decisions.matters.queries import evidence
-from app.decisions.matters.services import lifecycle, quorum
+from app.decisions.matters.services import lifecycle, quorum_audit
 from app.decisions.matters.services.matter import Matter, find_matter, list_matters
 from app.decisions.matters.services.recount import Recount, has_same_figures, has_same_substance, recount
 from app.kernel.text.swedish import format_day
@@ -47,7 +47,7 @@ def list_violations(session: Session) -> list[Violation]:
         violations += check_matter(matter)
     for meeting_id in queries.list_locked_meetings(session):
         violations += check_minutes(session, minutes.load_minutes(session, meeting_id))
-    without_quorum = quorum.list_per_capsulam_without_quorum(session)
+    without_quorum = quorum_audit.list_per_capsulam_without_quorum(session)
     return violations + [Violation(QUORUM_INVARIANT, sentence, case_id) for sentence, case_id in without_quorum]
 
 
@@ -182,7 +182,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
         if facts.writable and paragraph.immediate_version is None:
             continue
         where = (paragraph.case_id, paragraph.id)
-        if lack := quorum.describe_missing_quorum(session, corrected, paragraph, seats):
+        if lack := quorum_audit.describe_missing_quorum(session, corrected, paragraph, seats):
             yield Violation(QUORUM_INVARIANT, lack, *where)
         rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:

@@ -18,12 +18,12 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.agenda.services.items import agenda
-from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE
+from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE, Ending, outcome_clause
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.decision import outcomes
 from tests.factories import board, cycle, decisions, earlier_release, immediately
 from tests.factories.meetings import create_meeting
-from tests.support import tampering
+from tests.support import audit_trace, tampering
 
 
 def list_sentences(session):
@@ -113,6 +113,51 @@ def test_only_the_latest_decision_on_a_matter_needs_a_quorum(db_session, world):
     findings = [finding for finding in audit.list_findings(db_session) if finding.invariant == "I20"]
     assert {finding.meeting_on for finding in findings} == {date(2017, 2, 24), date(2017, 3, 24)}
     assert [finding.meeting_on for finding in findings if finding.case_id == application.case_id] == [date(2017, 3, 24)]
+    assert "app.decisions.matters.services.quorum_audit" not in audit_trace.check_independence(db_session)
+
+
+@pytest.mark.parametrize(
+    ("ending", "is_found"),
+    [
+        ({"outcome": Outcome.TABLED}, False),
+        ({"outcome": Outcome.TABLED, "until": date(2017, 5, 19)}, False),
+        ({"outcome": Outcome.REFERRED_BACK, "reason": "komplettera underlaget"}, True),
+    ],
+)
+def test_tabling_needs_no_quorum_but_a_referral_back_does(db_session, world, ending, is_found):
+    meeting = cycle.create_closed_meeting(db_session, world)
+    paragraph_id = immediately.get_case_paragraph(db_session, meeting).id
+    outcomes.set_outcome(db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=paragraph_id, **ending)
+    cycle.freeze_and_sign(db_session, world, meeting)
+
+    confirm_board_seats(db_session, actor=None, seats=10)
+
+    found = {finding.paragraph_id for finding in audit.list_findings(db_session) if finding.invariant == "I20"}
+    assert (paragraph_id in found) is is_found
+
+
+@pytest.mark.parametrize(
+    ("clause", "is_found"),
+    [
+        (NOTED_CLAUSE, False),
+        (outcome_clause(Ending(Outcome.TABLED, until=date(2017, 5, 19)), ["hyra lokalen"]), False),
+        (outcome_clause(Ending(Outcome.TABLED), ["hyra lokalen", "köpa möbler"]), False),
+        ("bordlägga ärendet till nästa sammanträde och bevilja 100 000 kr", True),
+    ],
+)
+def test_the_need_for_a_quorum_is_read_from_the_locked_clauses(db_session, world, clause, is_found):
+    """The draft says that the matter was tabled, as it would if the lock had computed the wrong att-sats."""
+    meeting = cycle.create_closed_meeting(db_session, world)
+    paragraph_id = immediately.get_case_paragraph(db_session, meeting).id
+    where = {"meeting": meeting, "paragraph_id": paragraph_id}
+    outcomes.set_outcome(db_session, actor=cycle.office(world), outcome=Outcome.TABLED, **where)
+    cycle.freeze_and_sign(db_session, world, meeting)
+    confirm_board_seats(db_session, actor=None, seats=10)
+
+    tampering.execute(db_session, f"UPDATE decision_clause SET text = '{clause}' WHERE paragraph_id = {paragraph_id}")
+
+    found = {finding.paragraph_id for finding in audit.list_findings(db_session) if finding.invariant == "I20"}
+    assert (paragraph_id in found) is is_found
 
 
 def test_an_old_paragraph_is_no_finding_while_it_waits_and_grants_nothing_once_referred_back(db_session, world):

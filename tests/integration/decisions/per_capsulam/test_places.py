@@ -9,7 +9,7 @@ from app.association.accounts.models import User
 from app.association.organisation.models import Seat, Setting
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.association.organisation.services.seat_takeover import step_in
-from app.decisions.matters.services.quorum import list_per_capsulam_without_quorum
+from app.decisions.matters.services.quorum_audit import list_per_capsulam_without_quorum
 from app.decisions.per_capsulam import queries, services
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
 from app.kernel.core.actor import Role

@@ -4,6 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
+from app.association.organisation.domain.quorum import has_quorum
+from app.association.organisation.domain.substitute_order import rank_substitute
 from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, ReplyAnswer
 
 COMING = frozenset({ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE})
@@ -51,7 +53,6 @@ class SubstituteChanges:
 def next_substitute(people: Iterable[SummonedPerson], regular: SummonedPerson) -> SummonedPerson | None:
     """Return the substitute to ask to serve for a regular (rule SUB, rules of procedure).
 
-    Substitutes from the same member organisation come first, then the others, each in call order.
     Anyone who has declined or already serves for somebody is skipped.
     """
     available = [
@@ -62,7 +63,7 @@ def next_substitute(people: Iterable[SummonedPerson], regular: SummonedPerson) -
         and person.serves_for is None
         and person.answer is not ReplyAnswer.ABSENT
     ]
-    return min(available, key=lambda person: (not _has_same_member(person, regular), person.order), default=None)
+    return min(available, key=lambda each: rank_substitute(each.member_id, each.order, regular.member_id), default=None)
 
 
 def _has_same_member(person: SummonedPerson, other: SummonedPerson) -> bool:
@@ -150,13 +151,13 @@ class Forecast:
 
     @property
     def reached(self) -> bool:
-        """Whether more than half of the seats will be filled (rule F13/K11)."""
-        return 2 * self.coming > self.seats
+        """Whether those who have answered that they attend are a quorum."""
+        return has_quorum(self.coming, self.seats)
 
     @property
     def possible(self) -> bool:
         """Whether there is a quorum if everyone who has not answered attends."""
-        return 2 * (self.coming + self.silent) > self.seats
+        return has_quorum(self.coming + self.silent, self.seats)
 
     @property
     def text(self) -> str:

@@ -1,5 +1,6 @@
 """Which substitutes may serve at a §, and who has served again after leaving (rule SUB). Pure."""
 
+from app.association.organisation.domain.substitute_order import rank_substitute
 from app.meetings.minutes.domain.attendance.presence import Attendee, Presence, PresenceTable, has_recusal
 
 
@@ -8,8 +9,7 @@ def list_available_substitutes(
 ) -> list[Attendee]:
     """List the substitutes who may serve for an absent regular, in call order (rule SUB).
 
-    Those of the same member organisation come first. Only those not already serving are listed, and
-    only those present unless they are ``called`` in.
+    Only those not already serving are listed, and only those present unless they are ``called`` in.
     """
     serving_ids = {service.person.id for service in table.serving(place, question)}
     available = [
@@ -19,10 +19,8 @@ def list_available_substitutes(
         and person.id not in serving_ids
         and (called or table.presence_of(person, place, question) is Presence.WHOLE)
     ]
-    organisation_id = absent.member_organisation_id
-    return sorted(
-        available, key=lambda p: (p.member_organisation_id != organisation_id or organisation_id is None, p.position)
-    )
+    member_id = absent.member_organisation_id
+    return sorted(available, key=lambda each: rank_substitute(each.member_organisation_id, each.position, member_id))
 
 
 def list_returned_to_service(table: PresenceTable) -> list[Attendee]:

@@ -1,9 +1,10 @@
 """Audit check that every decision had a quorum (invariant I20). Read-only.
 
 A quorum is more than half of the ordinary seats, vacant ones included. The audit of signed decisions runs this on the
-stored minutes, and reports each returned sentence as a finding.
+stored minutes, and reports each returned sentence as a finding. It deliberately shares no rule with the lock.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -16,11 +17,16 @@ from app.decisions.matters.queries import evidence
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes.domain.attendance import seat_checks
-from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
+from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 
 # Added to a sentence when the number of seats is only estimated from the register, and the office has not confirmed it.
 ONLY_PROPOSED = " Antalet platser är ett antagande utifrån uppdragen, och är inte bekräftat för den dagen."
+_TABLING = re.compile(
+    r"bordlägga ärendet till (nästa sammanträde|(sammanträdet )?den \d+ \w+ \d{4})"
+    r"( i (den del|de delar) som gäller .+)?",
+    re.DOTALL,
+)
 
 
 def describe_missing_quorum(
@@ -39,13 +45,18 @@ def describe_missing_quorum(
         # so that every substitute minuted as serving counts. The quorum is still measured against ``facts.seats``.
         table = replace(facts, seats=len(facts.attendees)).table
     serving = seat_checks.count_lawfully_serving(table, place, former_ids)
-    if 2 * serving > facts.seats or not needs_quorum(facts, paragraph):
+    if 2 * serving > facts.seats or _only_tables_or_notes(paragraph):
         return ""
     if evidence.is_overtaken(session, paragraph.case_id, paragraph.id):  # a later ruling has replaced this one
         return ""
     size = BoardSize(facts.seats, is_confirmed=not facts.seats_are_proposed)
     left_out = seat_checks.describe_unseated(table, place, former_ids, day)
     return f"{facts.body_name} var inte beslutsför: {_describe(serving, size)} {left_out}".rstrip()
+
+
+def _only_tables_or_notes(paragraph: ParagraphFacts) -> bool:
+    """Judge by the att-satser that were locked, so that a fault in the lock's computation cannot hide a decision."""
+    return all(clause == NOTED_CLAUSE or _TABLING.fullmatch(clause) for clause in paragraph.clauses)
 
 
 def list_per_capsulam_without_quorum(session: Session) -> Iterator[tuple[str, int | None]]:
