@@ -6,22 +6,21 @@ import tempfile
 from collections import defaultdict
 from collections.abc import Iterator
 from importlib import import_module
-from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
 from flask import Flask
 
-from app import PACKAGES, create_app
+from app import create_app
 from app.config import ROOT, Settings
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.funding.casework.exchange import APPLICATION
 from app.kernel.core import rules, statutes
 from app.kernel.core.state_machine import StateMachine
-from app.kernel.database import exchange
+from app.kernel.database.exchange.json_schema import build_schema
 from app.meetings.minutes.exchange import MEETING
-from scripts.hook_list import render_hook_list
+from scripts.hook_list import get_module_name, render_hook_list
 from scripts.permission_matrix import render_permission_matrix
 from scripts.typed_text import render_typed_text
 
@@ -87,9 +86,9 @@ def _render_blueprints(app: Flask) -> str:
 
 def list_state_machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
     """Yield every state machine of the packages with the module that holds it."""
-    for package in PACKAGES:
-        name = f"{package.__package__}.domain"
-        if find_spec(name):
+    for path in sorted((ROOT / "app").rglob("*.py")):
+        if "= StateMachine(" in path.read_text():
+            name = get_module_name(path)
             for value in vars(import_module(name)).values():
                 if isinstance(value, StateMachine):
                     yield name, value
@@ -113,7 +112,7 @@ def generate_documents(app: Flask) -> dict[Path, str]:
         **{
             Path(f"docs/reference/{form.key}.schema.json"): f"{text}\n"
             for form in (APPLICATION, MEETING)
-            if (text := json.dumps(exchange.build_schema(form), ensure_ascii=False, indent=2))
+            if (text := json.dumps(build_schema(form), ensure_ascii=False, indent=2))
         },
     }
     for module, machine in list_state_machines():

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.domain.demonstration import PUBLISHED_APP_SECRET, PUBLISHED_PASSWORD
 from app.association.accounts.services import strong
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 

@@ -34,7 +34,7 @@ def test_every_prefilled_form_has_a_version_field(app: Flask) -> None:
         unguarded += [
             form_name for form_name in prefilled_forms if not hasattr(attrgetter(form_name)(module), "version")
         ]
-    assert unguarded == [], "let these forms inherit EditForm, and pass their version to editing.save"
+    assert unguarded == [], "let these forms inherit EditForm, and pass their version to edit_conflicts.save"
 
 
 def machines() -> list[StateMachine]:

@@ -13,8 +13,8 @@ FINSAM = "Lag (2003:1210) om finansiell samordning av rehabiliteringsinsatser"
 TABLE = {(statute.title, provision) for statute in STATUTES for provision in ("", *statute.provisions)}
 NOT_SHOWN_AS_CITATIONS = {
     # Looked for in the secretary's own words, and compared with what earlier releases froze.
-    ("app/meetings/minutes/domain/attendance/roster_text.py", NO_STATUTE, "28 §"),
-    ("app/meetings/minutes/domain/attendance/roster_text.py", KL, "6 kap. 28 § 5"),
+    ("app/meetings/minutes/domain/attendance/recusal_text.py", NO_STATUTE, "28 §"),
+    ("app/meetings/minutes/domain/attendance/recusal_text.py", KL, "6 kap. 28 § 5"),
     # The length of the minutes that are measured.
     ("app/devtools/bench/documents.py", NO_STATUTE, "20 §"),
     ("app/devtools/bench/documents.py", NO_STATUTE, "100 §"),

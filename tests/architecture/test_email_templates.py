@@ -25,7 +25,7 @@ def list_calls():
     """Yield the function, the template and the keywords of each call that renders one."""
     for path in (ROOT / "app").rglob("*.py"):
         source = path.read_text("utf-8")
-        for node in syntax.walk(syntax.parse(source)) if "mail.templating" in source else ():
+        for node in syntax.walk(syntax.parse(source)) if "mail.templates" in source else ():
             function = isinstance(node, ast.Call) and getattr(node.func, "id", "")
             if function in {"render_email", "render_text"}:
                 yield function, ast.literal_eval(node.args[0]), {word.arg for word in node.keywords}

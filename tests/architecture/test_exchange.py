@@ -6,7 +6,8 @@ from sqlalchemy import inspect
 from app.association.register import exchange
 from app.funding.casework.exchange import APPLICATION
 from app.kernel.database.db import Base
-from app.kernel.database.exchange import FilePart, Format, InlineReference, build_schema
+from app.kernel.database.exchange.formats import FilePart, Format, InlineReference
+from app.kernel.database.exchange.json_schema import build_schema
 from app.meetings.minutes.exchange import MEETING
 
 # Tables that point at rows of the file and are not in it, and why.

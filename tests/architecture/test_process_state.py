@@ -28,8 +28,8 @@ SHARED = {
         kernel/database/secrecy:MARKS kernel/database/secrecy:LINKS kernel/database/secrecy:_write_query
         kernel/database/secrecy:_choose_kinds association/personal_links/domain:_compile_paths
         kernel/database/secrecy:_select_covered decisions/own_duties/queries:_select_duties
-        kernel/database/counters:_next_id_statement kernel/database/exchange/__init__:fields
-        kernel/database/exchange/__init__:build_schema kernel/ops/schema:head_revision
+        kernel/database/counters:_next_id_statement kernel/database/exchange/formats:fields
+        kernel/database/exchange/json_schema:build_schema kernel/ops/schema:head_revision
         kernel/database/exchange/transfer:_unique_keys kernel/health/conditions:_component_names
         kernel/database/s3_storage:_get_api_loader kernel/mail/templates:_environment
         site/handbook/queries:load_chapter site/handbook/queries:load_search_index site/navigation/queries:load_index
@@ -40,7 +40,7 @@ SHARED = {
         documents/secret_text/domain/words:_load_standard_words documents/secrecy/models:PUBLISHED_FILES
     """,
     "a pure function: the result follows from the arguments": """
-        association/register/domain/__init__:parse_foreign_number kernel/core/days:_holidays_in
+        association/register/domain/case_numbers:parse_foreign_number kernel/core/days:_holidays_in
         documents/letterhead/__init__:apply_branding documents/pdf/libreoffice:to_preview_pdf
         documents/word/prose:merge_run_props documents/word/renderer:_compile_template
         funding/applications/domain/call_form:list_sections
@@ -59,7 +59,7 @@ SHARED = {
         meetings/reader/routes/file_texts:_read meetings/reader/routes/annexes:_prints_everything
     """,
     "keyed by the association's secret, or by a path in its settings": """
-        association/accounts/routes/__init__:_get_cookie_serializer
+        association/accounts/routes/known_browsers:_get_cookie_serializer
         kernel/database/encryption:get_fernet kernel/http/authz:_signed_csrf_token
         documents/sealing/services/keys:_parse_key_file
         meetings/signing/services/methods:load_signing_options

@@ -20,7 +20,7 @@ NAMES_A_MARK = {
     "sets, shows, copies or exports the mark itself": """
         app/association/register app/imports/existing_data/services/register.py
         app/meetings/agenda/services/items/agenda.py app/meetings/agenda/services/annexes/annex_files.py
-        app/meetings/agenda/services/items/case_links.py app/meetings/corrections/services/__init__.py
+        app/meetings/agenda/services/items/case_links.py app/meetings/corrections/services/registration.py
         app/meetings/agenda/services/items/secrecy_marks.py app/meetings/agenda/services/annexes/annex_offers.py
         app/meetings/agenda/services/items/waiting_matters.py app/meetings/minutes/exchange.py
         app/meetings/minutes/forms/added_files.py app/meetings/minutes/services/paragraphs/added_files.py
@@ -33,7 +33,7 @@ NAMES_A_MARK = {
     "tells whether a title was marked before the register came on the web": "app/records/exposure/services/titles.py",
     "tells an item's own mark from that of a decision which it reports": "app/documents/secret_text/queries/fields.py",
     "a panel on the page of a marked case, about that mark": """
-        app/decisions/public_minutes/routes.py app/reporting/annual_report/routes/__init__.py
+        app/decisions/public_minutes/routes.py app/reporting/annual_report/routes/panels_and_tasks.py
     """,
     "records that the doors were closed, in the minutes and on the wall": """
         app/meetings/minutes/domain app/meetings/minutes/queries/draft_rows.py templates/meetings/minutes/_course.html
@@ -70,14 +70,15 @@ ASK_NOTHING = {
     "about logging in, or about the visitor's own link or subscription": """
         association.accounts.routes.answers:outside_answer association.accounts.routes.entry_links:enter
         association.accounts.routes.people:forgotten association.accounts.routes.visits:outside_keys
-        association.accounts.routes:login association.accounts.routes:second_step
-        association.accounts.routes:use_invitation association.personal_links.routes:sent
+        association.accounts.routes.login_pages:login association.accounts.routes.login_pages:second_step
+        association.accounts.routes.login_pages:use_invitation association.personal_links.routes:sent
         site.public.routes.subscriptions:answer site.public.routes.subscriptions:ask
         site.public.routes.subscriptions:asked
     """,
     "about the association or the program, and about no case": """
-        association.organisation.routes:set_up association.organisation.routes:set_up_check
-        association.organisation.routes:set_up_step documents.sealing.routes:check kernel.http.health_page:health
+        association.organisation.routes.set_up_wizard:set_up association.organisation.routes.set_up_wizard:set_up_check
+        association.organisation.routes.set_up_wizard:set_up_step documents.sealing.routes:check
+        kernel.http.health_page:health
         meetings.reader.routes.offline:way_in meetings.reader.routes.offline:worker
         records.personal_data.routes:notice
         site.accessibility.routes:show site.handbook.routes:chapter site.handbook.routes:index

@@ -17,7 +17,7 @@ from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.notice_board.models import Posting
 from app.decisions.own_duties.models import OwnDuty
 from app.funding.agreements.models import Agreement
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import (
     Application,
     ApplicationFile,
@@ -32,7 +32,7 @@ from app.funding.applications.models import (
 from app.funding.applying.models import Question
 from app.funding.initiatives.models import Initiative
 from app.kernel.database import db
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Reply, Summons
 from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.models import (

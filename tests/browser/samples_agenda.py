@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.decisions.delegated.models import DelegatedDecision
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Annex, Meeting, WaitingMatter
 
 Values = dict[str, Any]

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes.models import MinutesVersion, Paragraph

@@ -5,8 +5,8 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.funding.reports import queries
 from app.funding.reports.domain import Period
+from app.funding.reports.queries import schedules
 
 Maker = Callable[[Session], Iterable[dict[str, Any]]]
 
@@ -19,7 +19,7 @@ def _sample_reports(is_included: Callable[[Period], bool], **extra_values: int) 
                 "number": period.number,
                 **extra_values,
             }
-            for schedule in queries.list_schedules(session)
+            for schedule in schedules.list_schedules(session)
             if not schedule.initiative.is_own  # it has no owner to let in
             for period in schedule.periods
             if is_included(period) and (period == schedule.owed or not period.unsent)

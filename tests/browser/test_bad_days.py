@@ -11,7 +11,7 @@ from app.association.accounts.models import LoginSession
 from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
 from app.kernel.core import clock as kernel_clock
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.browser import acts, agenda
 from tests.factories import seed_summons
 

@@ -14,16 +14,16 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.documents.files import services as files
-from app.funding.applications.domain import (
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.form import LATEST_FORM
+from app.funding.applications.domain.states import (
     ApplicationKind,
     ApplicationOutcome,
     ApplicationState,
     DecisionKind,
     InitiativeDirection,
-    WriterPart,
 )
-from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.models import (
     Application,
     ApplicationPlace,
@@ -32,7 +32,7 @@ from app.funding.applications.models import (
     Collaborator,
     Submission,
 )
-from app.funding.rulings.domain import Stage
+from app.funding.rulings.domain.ruling import Stage
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

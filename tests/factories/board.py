@@ -13,11 +13,11 @@ from app.association.register.domain.rulings import MatterRuling
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.models import NoteConfirmation
 from app.documents.confirmations.queries import is_confirmed
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.preparation.services.board import agenda
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
 from app.kernel.text.margin_notes import digest_value

@@ -10,9 +10,9 @@ from sqlalchemy import select, text
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.initiatives import services

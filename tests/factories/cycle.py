@@ -6,13 +6,13 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.register.services import cases as register_cases
-from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
+from app.decisions.notice_board.services import postings
 from app.documents.confirmations.services import confirm
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.summons import send_summons
@@ -205,7 +205,7 @@ def record_board_watch(session: Session, until: datetime, since: datetime = AFTE
 def post_at_members(session: Session, world: World, meeting: Meeting) -> None:
     """Give the kommuner and the region their boards, and register the notice on each today."""
     for board in create_member_boards(session, world):
-        notice_board.register_postings(
+        postings.register_postings(
             session, actor=office(world), meeting_id=meeting.id, board_ids=[board.id], posted_on=clock.today()
         )
     session.flush()

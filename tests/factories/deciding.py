@@ -1,6 +1,6 @@
 """A planned meeting taken to its signed minutes, and what waits for it."""
 
-from app.association.register.domain import PROVISION_EXAMPLE, Confidentiality
+from app.association.register.domain.records import PROVISION_EXAMPLE, Confidentiality
 from app.association.register.services import marks as register_marks
 from app.kernel.core.clock import today
 from app.meetings.agenda.services.summons import send_summons

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import Body
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
@@ -15,8 +15,8 @@ from app.decisions.matters.services import find_matter, late_rulings
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import drafts, signatures
 from tests.factories.cycle import office, signers
 from tests.factories.people import PASSWORD, World, actor_for
 from tests.support.second_factor import build_signing_credentials
@@ -77,9 +77,9 @@ def propose_correction(session: Session, world: World, meeting: Meeting, number:
     """Let the director sign a rättelse of a §'s ruling, and return the hash that she signed."""
     request = CorrectionRequest("", "", "Fel belopp", ruling)
     arguments = {"actor": office(world), "meeting": meeting, "number": number, "request": request}
-    sha256 = corrections.prepare_correction(session, **arguments).sha256
+    sha256 = drafts.prepare_correction(session, **arguments).sha256
     proof = build_signing_credentials(session, world.director, PASSWORD)
-    corrections.sign_correction(session, sha256=sha256, credentials=proof, **arguments)
+    signatures.sign_correction(session, sha256=sha256, credentials=proof, **arguments)
     return sha256
 
 
@@ -88,6 +88,6 @@ def countersign_correction(session: Session, world: World, meeting: Meeting, num
     chair, _, attester = signers(world)
     for user in (chair, attester):
         proof = build_signing_credentials(session, user, PASSWORD)
-        corrections.countersign_correction(
+        signatures.countersign_correction(
             session, actor=actor_for(user), meeting=meeting, number=number, sha256=sha256, credentials=proof
         )

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.funding.agreements import services
-from app.funding.agreements.domain import PlannedPayment, PlannedReport, SignedBy
+from app.funding.agreements.domain.states import SignedBy
+from app.funding.agreements.domain.terms import PlannedPayment, PlannedReport
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain.budget import read_budget
 from app.funding.initiatives.models import Initiative

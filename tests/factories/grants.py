@@ -7,18 +7,18 @@ from sqlalchemy import select
 
 from app.association.register.services import cases as register_cases
 from app.funding.agreements import services as agreements
-from app.funding.agreements.domain import SignedBy
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.models import Application
 from app.funding.initiatives import services as initiatives
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
 from app.kernel.core import clock
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes.models import Paragraph
 from tests.factories import board, cycle
 from tests.factories.decisions import countersign_correction
@@ -69,9 +69,9 @@ def propose_new_words(session, world, meeting, paragraph, was, should_be):
     """Let the director sign a rättelse of a §'s text, and return the hash that the others must sign."""
     request = CorrectionRequest(was, should_be, "Skrivfel", leaves_ruling=True)
     arguments = {"actor": cycle.office(world), "meeting": meeting, "number": paragraph.number, "request": request}
-    sha256 = corrections.prepare_correction(session, **arguments).sha256
+    sha256 = drafts.prepare_correction(session, **arguments).sha256
     proof = build_signing_credentials(session, world.director, PASSWORD)
-    corrections.sign_correction(session, sha256=sha256, credentials=proof, **arguments)
+    signatures.sign_correction(session, sha256=sha256, credentials=proof, **arguments)
     return sha256
 
 

@@ -16,7 +16,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import edit_conflicts
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.summons import send_summons

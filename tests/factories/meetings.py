@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Person
 from app.kernel.core.actor import Actor, Role
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import InviteePart
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.summons import send_summons as summons_services

@@ -8,7 +8,7 @@ from pathlib import Path
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.imports.existing_data import documents
 from app.imports.existing_data.domain.source import Source
 from app.kernel.core.actor import Role

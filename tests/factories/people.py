@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import sort_key
 from app.association.accounts.models import Person, User
 from app.association.accounts.services import strong
-from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role

@@ -8,16 +8,19 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.devtools.demo.reporting import invented
-from app.funding.agreements.domain import AgreementState, SignedAgreement, SignedBy, build_default_reports
+from app.funding.agreements.domain.default_plans import build_default_reports
+from app.funding.agreements.domain.states import AgreementState, SignedBy
+from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.agreements.models import Agreement, AgreementReport
-from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.call_form import Rhythm
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.services import on_agreement_signed
-from app.funding.reports import queries, services
+from app.funding.reports import services
 from app.funding.reports.domain.acceptance import Refusal
 from app.funding.reports.models import ProgressReport
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 from tests.factories.applications import create_application, full_answers
@@ -72,7 +75,7 @@ def send_report(
     """Send the report that is next; ``used`` is öre by granted line, nought for those left out."""
     session.flush()
     session.refresh(initiative)  # a page may have started it
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     assert schedule.owed
     sheet = build_sheet(session, schedule, schedule.owed.number)
     answers = {**invented(sheet), "reason": "Vi har räknat om."}

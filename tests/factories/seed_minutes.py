@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import date, time
 
 from app.devtools.seed_files import read_seed, to_dataclass
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 
 HELD_ON = date(2016, 11, 18)
 STARTS_AT = time(9)

@@ -4,7 +4,7 @@ from app.devtools.demo.people import Cast
 from app.devtools.seed_files import one_page_pdf
 from app.kernel.database import counters
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingEvent, MeetingFacts
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingFacts
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda

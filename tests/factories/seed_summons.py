@@ -16,7 +16,7 @@ from app.association.register.services import cases as register_cases
 from app.devtools.seed_files import one_page_pdf, read_seed, to_dataclass
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.annexes import annex_files

@@ -20,11 +20,11 @@ from sqlalchemy import select
 from app import create_app
 from app.association.accounts.models import User
 from app.association.organisation.queries import get_board
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
 from tests.conftest import build_settings, prepare_app
 from tests.factories import board, cycle

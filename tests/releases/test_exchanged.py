@@ -15,7 +15,8 @@ from app.association.reminders.models import Reminder
 from app.funding.casework import exchange as applications
 from app.funding.casework.exchange import APPLICATION as APPLICATION_FILE
 from app.kernel.database.db import Base
-from app.kernel.database.exchange import Format, Json, build_schema
+from app.kernel.database.exchange.formats import Format, Json
+from app.kernel.database.exchange.json_schema import build_schema
 from app.meetings.minutes import exchange as minutes
 from app.meetings.minutes.exchange import MEETING as MEETING_FILE
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph

@@ -9,8 +9,9 @@ from sqlalchemy import select
 
 from app import create_app
 from app.kernel.database import db
-from app.site.search import queries, services, wiring
+from app.site.search import services, wiring
 from app.site.search.models import SearchFileWord, SearchPassage, SearchTerm, SearchWord
+from app.site.search.queries import results
 from tests.conftest import build_settings
 from tests.support import releases
 from tests.support.installations import run
@@ -37,7 +38,7 @@ def test_the_index_of_a_release_is_built_again(tmp_path: Path):
     assert run(app, "db", "upgrade").exit_code == 0
     with app.app_context():
         with db.new_session(read_only=True) as session:
-            assert queries.has_hits(session, None, queries.parse_query(session, "ordningsförbund"))
+            assert results.has_hits(session, None, results.parse_query(session, "ordningsförbund"))
         services.backfill()
         assert wiring.read_files()
         with db.new_session(read_only=True) as session:

@@ -28,7 +28,7 @@ from sqlalchemy import select
 
 from app import create_app
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Verdict
+from app.decisions.public_minutes.domain.findings import Verdict
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db

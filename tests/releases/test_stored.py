@@ -30,7 +30,7 @@ from app.finance.budget.models import Budget
 from app.finance.budget.queries import load_plan
 from app.funding.casework import exchange as of_applications
 from app.funding.payments.queries import list_payments, list_with_missing_payments
-from app.funding.reports.queries import list_schedules
+from app.funding.reports.queries.schedules import list_schedules
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
 from app.kernel.core.days import MeetingDate

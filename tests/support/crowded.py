@@ -25,7 +25,7 @@ from app.finance.budget import queries as budgets
 from app.finance.budget import services as budget_services
 from app.finance.budget.domain.plan import BudgetItem, apply_grants
 from app.finance.ledger import queries as ledger_queries
-from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.funding.applications.models import Application
 from app.funding.casework.services import intake
 from app.funding.initiatives import queries as initiatives
@@ -40,7 +40,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.days import working_day_on_or_before
 from app.kernel.database import db
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import hash_token, sort_key
 from app.association.accounts.models import LoginSession, Person, User
-from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, Seat
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role

@@ -11,10 +11,12 @@ from app.association.accounts.routes import (
     bindings,
     demonstration,
     entry_links,
+    login_pages,
     people,
     repeats,
     visits,
 )
+from app.association.accounts.routes.sessions import load_session_user, redirect_limited_login, refuse_issuing_after_eid
 from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
 from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
@@ -30,10 +32,10 @@ def init_app(app: Flask) -> None:
     manager.init_app(app, add_context_processor=False)  # pages are given the actor
     # A stolen cookie is met by sessions that can be revoked; a changed address is nothing odd.
     manager.session_protection = None
-    manager.user_loader(routes.load_session_user)
+    manager.user_loader(load_session_user)
     app.register_blueprint(routes.pages)
     app.register_blueprint(entry_links.pages)
-    app.before_request(routes.redirect_limited_login)
+    app.before_request(redirect_limited_login)
     outbox.queued.subscribe(repeats.note_mail)
     app.cli.add_command(cli.accounts)
     worker.periodic_tasks.subscribe(worker.throttle(sessions.delete_expired_records, worker.SWEEP_INTERVAL))
@@ -65,7 +67,7 @@ def _init_outside_logins(app: Flask) -> None:
     load_providers(app)
     errors.register_messages(outside.SENTENCES)
     app.jinja_env.globals.update(login_providers=queries.list_providers)
-    app.before_request(routes.refuse_issuing_after_eid)
+    app.before_request(refuse_issuing_after_eid)
     app.register_error_handler(outside.ConfirmationNeeded, visits.redirect_to_eid_confirmation)
     todo.tasks.subscribe(bindings.list_comparison_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(attempts.delete_old_attempts, worker.SWEEP_INTERVAL))

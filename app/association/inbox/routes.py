@@ -13,7 +13,7 @@ from app.association.inbox.domain import HANDLE_POST
 from app.association.inbox.services.retries import request_refetch
 from app.association.personal_links.services.revocation import read_uploads_ahead
 from app.association.register import queries as register
-from app.association.register.domain import compute_registration_deadline
+from app.association.register.domain.records import compute_registration_deadline
 from app.association.saved_mail.queries import screen_message
 from app.association.saved_mail.routes.registration import Filing, redirect_to_answer
 from app.documents.files.domain import clean_filename, detect_incoming_type, format_size

@@ -7,7 +7,7 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstrain
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.domain.departures import Outcome
 from app.kernel.core.actor import Role
 from app.kernel.database import holds, points

@@ -4,11 +4,24 @@ import click
 from flask import Flask
 
 from app.association.organisation import queries, routes
-from app.association.organisation.domain import SENTENCES
 from app.association.organisation.domain.departures import SENTENCES as LEAVING_SENTENCES
+from app.association.organisation.domain.error_messages import SENTENCES
 from app.association.organisation.domain.features import SENTENCES as FEATURE_SENTENCES
-from app.association.organisation.routes import board_size, court, departures, features, numbers, papers, parts, terms
-from app.association.organisation.services import association, rescue
+from app.association.organisation.routes import (
+    association,
+    board_size,
+    court,
+    departures,
+    features,
+    numbers,
+    papers,
+    parts,
+    set_up_wizard,
+    terms,
+)
+from app.association.organisation.routes.tasks import list_association_tasks
+from app.association.organisation.services import rescue
+from app.association.organisation.services.association import get_association_name
 from app.association.organisation.services.departures import carry_out_departures
 from app.documents.sealing.services import certificate_name
 from app.kernel.core import errors
@@ -23,13 +36,13 @@ from app.kernel.ops import startup
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     errors.register_messages(FEATURE_SENTENCES)
-    ui.association_of_page.provide(routes.find_association_for_header)
-    tasks.subscribe(routes.list_association_tasks)
+    ui.association_of_page.provide(set_up_wizard.find_association_for_header)
+    tasks.subscribe(list_association_tasks)
     errors.register_messages(LEAVING_SENTENCES)
     tasks.subscribe(departures.list_handover_tasks)
     worker.periodic_tasks.subscribe(carry_out_departures)
-    certificate_name.provide(association.get_association_name)
-    app.before_request(routes.redirect_to_set_up)
+    certificate_name.provide(get_association_name)
+    app.before_request(set_up_wizard.redirect_to_set_up)
     app.register_blueprint(routes.pages)
     app.cli.add_command(set_up_code)
     app.cli.add_command(add_administrator)

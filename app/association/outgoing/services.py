@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.entry_links import issue_link_by_address
 from app.association.outgoing import queries
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.register.services.readers import Exposure, Rows
 from app.documents.files import services as files

@@ -22,8 +22,8 @@ from app.documents.files import services as files
 from app.documents.files.domain import clean_filename
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.database import exchange
-from app.kernel.database.exchange import FilePart, Json, ListedRows, Omitted, Reference, ValidationContext
+from app.kernel.database.exchange import formats, json_schema
+from app.kernel.database.exchange.formats import FilePart, Json, ListedRows, Omitted, Reference, ValidationContext
 from app.kernel.database.exchange.transfer import Exporter, Importer
 from app.kernel.ops.file_lock import lock_storage
 from app.kernel.text.json_files import JsonProblem
@@ -77,7 +77,7 @@ def serialize_row(file: Exporter, part: FilePart, row: Any) -> Json:
     """Serialise the exported columns of a row that refers to no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
     return {
-        name: exchange.serialize_value(value)
+        name: formats.serialize_value(value)
         for name, (column, value) in values.items()
         if file.include_column(column, value)
     }
@@ -86,16 +86,16 @@ def serialize_row(file: Exporter, part: FilePart, row: Any) -> Json:
 def deserialize_row(part: FilePart, exported: Json) -> dict[str, Any]:
     """Convert an exported row to column values."""
     return {
-        name: exchange.deserialize_value(column, exported[name]) for name, column in part.columns() if name in exported
+        name: formats.deserialize_value(column, exported[name]) for name, column in part.columns() if name in exported
     }
 
 
 def build_row_schema(part: FilePart, **extra_properties: Json) -> Json:
     """Build the JSON schema of an exported row, with any extra properties."""
     columns = dict(part.columns())
-    required = [name for name, column in columns.items() if exchange.is_required(column)]
-    return exchange.object_schema(
-        {name: exchange.column_schema(column) for name, column in columns.items()} | extra_properties,
+    required = [name for name, column in columns.items() if formats.is_required(column)]
+    return json_schema.object_schema(
+        {name: json_schema.column_schema(column) for name, column in columns.items()} | extra_properties,
         [*required, *extra_properties],
     )
 
@@ -285,10 +285,10 @@ class Files(ListedRows):
     name = "documents"
     no_bytes = "väntade base64 utan mellanslag och radbyten."
     other_bytes = "väntade {}, som är innehållets. Filen kan ha ändrats på vägen."
-    shape = exchange.object_schema(
+    shape = json_schema.object_schema(
         {
-            "document": exchange.POSITION_SCHEMA,
-            "version": exchange.column_schema(inspect(FileVersion).columns["number"]),
+            "document": formats.POSITION_SCHEMA,
+            "version": json_schema.column_schema(inspect(FileVersion).columns["number"]),
         },
         ("document", "version"),
     )
@@ -297,7 +297,7 @@ class Files(ListedRows):
         """Return the schema of a document."""
         versions = {"type": "array", "minItems": 1, "items": build_row_schema(VERSION, content=_CONTENT)}
         fields = {"kind": WORDS, "title": TEXT, "versions": versions}
-        return exchange.object_schema(fields, fields)
+        return json_schema.object_schema(fields, fields)
 
     def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the position of the file's document and its version number."""
@@ -376,7 +376,7 @@ class Files(ListedRows):
 class SingleFiles(Files):
     """Every file with its bytes, each a document of its own, by its place in the list."""
 
-    shape = exchange.POSITION_SCHEMA
+    shape = formats.POSITION_SCHEMA
     no_bytes = "väntade filens innehåll som base64."
     other_bytes = "kontrollsumman stämmer inte med innehållet."
 

@@ -7,8 +7,14 @@ from typing import Any, Self
 from wtforms import BooleanField, RadioField, SearchField, SelectField
 from wtforms.validators import DataRequired, ValidationError
 
-from app.association.register import domain
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.domain.records import (
+    DIRECTION_WORDS,
+    PROVISION_HELP,
+    STATE_WORDS,
+    CaseState,
+    RecordDirection,
+    RecordFacts,
+)
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseChoice, CaseFilter
 from app.kernel.core import clock
@@ -40,7 +46,7 @@ class FilterForm(Form):
         "Status",
         choices={
             "": "Alla",
-            **{str(state): word for state, word in domain.STATE_WORDS.items()},
+            **{str(state): word for state, word in STATE_WORDS.items()},
             _LATE: "Sent registrerade",
             OF_MEETINGS: "Mötesärenden",
         },
@@ -89,7 +95,7 @@ class RecordFactsForm(Form):
 
     direction = RadioField(
         "Vilken typ av handling är det?",
-        choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
+        choices={str(value): word for value, word in DIRECTION_WORDS.items()},
         default=str(RecordDirection.IN),
     )
     dated = DateField("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
@@ -108,8 +114,8 @@ class RecordFactsForm(Form):
         # Who the other party is may be left out only for what is made inside.
         self.counterpart.flags.optional = False
 
-    def to_facts(self) -> domain.RecordFacts:
-        return self.to_dataclass(domain.RecordFacts, direction=RecordDirection(self.direction.data))
+    def to_facts(self) -> RecordFacts:
+        return self.to_dataclass(RecordFacts, direction=RecordDirection(self.direction.data))
 
 
 class CorrectRecordForm(RecordFactsForm, ConfirmForm):
@@ -166,7 +172,7 @@ class FilingForm(RecordFactsForm):
 
     case_id = SelectField("Ärende", coerce=_parse_optional_int, widget=LongSelect())
     without_mark = BooleanField("Diarieför utan att sekretessmarkeringen följer med")
-    provision = TextField("Bestämmelse", description=domain.PROVISION_HELP)
+    provision = TextField("Bestämmelse", description=PROVISION_HELP)
     deed = RadioField("Är meddelandet ett svar som ska registreras?", default="", validate_choice=False)
 
     @classmethod
@@ -207,7 +213,7 @@ class MarkForm(InlineConflictForm):
     """A confidentiality mark: provision, day, authority (rule O3)."""
 
     provision = TextField(
-        "Bestämmelse", "Ange vilken bestämmelse som sekretessen stöder sig på.", description=domain.PROVISION_HELP
+        "Bestämmelse", "Ange vilken bestämmelse som sekretessen stöder sig på.", description=PROVISION_HELP
     )
     authority = TextField(
         "Myndighet",

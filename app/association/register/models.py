@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.domain.records import CaseState, RecordDirection
 from app.documents.files.models import FileVersion
 from app.documents.secrecy.models import spares_published
 from app.kernel.database import holds, points, secrecy

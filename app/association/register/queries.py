@@ -10,10 +10,10 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register import domain
-from app.association.register.domain import CaseState, RecordDirection, count_days_late
+from app.association.register.domain import case_numbers
+from app.association.register.domain.records import CaseState, RecordDirection, count_days_late
 from app.association.register.models import FOLLOWS_RECORD, Case, CaseLink, Record, RecordFile, RecordMove
 from app.documents.files.domain import DOCX, EMAIL_ATTACHMENT_KIND, EMAIL_KIND, ERASED_SHA256, format_size
 from app.documents.files.models import Document, FileVersion
@@ -200,7 +200,7 @@ def resolve_search_text(session: Session, text: str) -> str:
         return text
     pattern = settings_queries.get_charter(session).case_pattern
     by_own_pattern, by_default_pattern = (
-        domain.normalize_search_text(candidate, text) for candidate in (pattern, Charter().case_pattern)
+        case_numbers.normalize_search_text(candidate, text) for candidate in (pattern, Charter().case_pattern)
     )
     if by_own_pattern == by_default_pattern:
         return by_own_pattern
@@ -380,7 +380,7 @@ def list_case_choices(session: Session) -> list[CaseChoice]:
 
 def list_cases_in_text(session: Session, text: str) -> list[Case]:
     """List the cases whose numbers a text has."""
-    return sorted(find_cases(session, domain.list_possible_numbers(text)), key=lambda case: case.id)
+    return sorted(find_cases(session, case_numbers.list_possible_numbers(text)), key=lambda case: case.id)
 
 
 class LinkedCase(NamedTuple):

@@ -19,8 +19,9 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import NOT_OVER, Panel
 from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting.panels import Panel
+from app.meetings.agenda.domain.meeting.states import NOT_OVER
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS
 from app.meetings.agenda.services import workspace_panels
 

@@ -4,7 +4,7 @@ from collections.abc import Container, Iterable
 from dataclasses import replace
 from datetime import date
 
-from app.association.organisation.domain import Letterhead, build_letterhead
+from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.decisions.assignments.domain import STATE_WORDS, CommissionRow, CommissionState
 from app.documents.word import Value
 from app.kernel.text.swedish import capfirst, pluralize

@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement, Date, Select, bindparam, case, exists, fun
 from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.models import Body, Seat
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.queries.departures import has_given_up

@@ -13,8 +13,9 @@ from app.kernel.core import clock
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import UNSENT, MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Recipient
+from app.meetings.agenda.domain.meeting.hours import format_day_with_weekday
+from app.meetings.agenda.domain.meeting.states import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.time_and_place import get_announced_time
 from app.meetings.minutes.domain.terms import Outcome

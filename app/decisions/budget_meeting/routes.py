@@ -13,6 +13,7 @@ from app.documents.files.queries import get_file_version
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.settings import has_public_address, settings
 from app.kernel.core.todo import Task
 from app.kernel.database import db
@@ -22,7 +23,8 @@ from app.kernel.http.forms import DateField, Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.mail import outbox
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
+from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -17,7 +17,7 @@ from app.kernel.http import ui
 from app.kernel.mail import outbox
 from app.kernel.mail.statuses import explain_word_files
 from app.kernel.text.swedish import join_words, pluralize
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CasePanel
+from app.association.register.domain.matters import CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
@@ -22,7 +22,9 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import capfirst, pluralize
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, Panel, PanelLack, WaitingReason
+from app.meetings.agenda.domain.items.agenda import WaitingReason
+from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT
 from app.meetings.minutes.domain.decision.decision_list import ListedDecision
 
 if TYPE_CHECKING:

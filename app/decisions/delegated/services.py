@@ -12,15 +12,16 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
+from app.association.organisation.domain.bodies import BodyKind, format_genitive, format_mid_sentence
+from app.association.organisation.domain.letterhead import build_letterhead
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries.departures import may_email
 from app.association.organisation.services.association import get_association_name
 from app.association.outgoing.services import map_unreviewed, require_review
 from app.association.register import queries as register
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import DelegateCorrection, Delegation, UrgentDecision
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
@@ -44,8 +45,7 @@ from app.kernel.text import cleaning
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
 from app.meetings.agenda.services.items.requeue import return_notification
 from app.meetings.agenda.services.items.waiting_matters import replace_notification
 from app.meetings.minutes import queries as minutes

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.association.organisation.domain import REGULAR_SEATS
+from app.association.organisation.domain.bodies import REGULAR_SEATS
 from app.association.organisation.domain.offices import Office, covers, list_holders
 from app.association.organisation.domain.seats import SeatFacts
 

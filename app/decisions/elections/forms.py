@@ -5,7 +5,7 @@ from typing import Any
 
 from wtforms import RadioField, SelectField
 
-from app.association.organisation.domain import REGULAR_SEATS
+from app.association.organisation.domain.bodies import REGULAR_SEATS
 from app.association.organisation.domain.offices import Office, list_holders
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.http import forms

@@ -18,7 +18,8 @@ from sqlalchemy import exists, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import MAX_TERM_YEARS, REGULAR_SEATS, BodyKind, compute_term
+from app.association.organisation.domain.bodies import REGULAR_SEATS, BodyKind
+from app.association.organisation.domain.charter import MAX_TERM_YEARS, compute_term
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Body
 from app.association.organisation.queries import seats as seat_queries
@@ -31,7 +32,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text.swedish import mentions_name
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes.domain.decision.chair_election import digest_clause, read_elections

@@ -12,8 +12,9 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import MANAGE_ASSOCIATION, REGULAR_SEATS, BodyKind
+from app.association.organisation.domain.bodies import REGULAR_SEATS, BodyKind
 from app.association.organisation.domain.offices import Office, covers
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted
 from app.decisions.elections import domain, queries, services
 from app.decisions.elections.domain import Election

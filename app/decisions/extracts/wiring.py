@@ -8,7 +8,7 @@ from app.decisions.after_meeting import services as after_meeting
 from app.decisions.extracts import domain, routes, services
 from app.kernel.core import errors, todo
 from app.meetings.agenda.services import workspace_panels
-from app.meetings.corrections.services import text_corrected
+from app.meetings.corrections.services.registration import text_corrected
 from app.meetings.minutes.services import attested, attested_immediately
 
 

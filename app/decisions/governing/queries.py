@@ -10,7 +10,8 @@ from datetime import date
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.register.domain import READ_REGISTER, DecisionCited
+from app.association.register.domain.matters import DecisionCited
+from app.association.register.domain.permissions import READ_REGISTER
 from app.decisions.governing.domain import GoverningKind, Period, compute_periods
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.matters.domain import DoubtKind, classify_appeal

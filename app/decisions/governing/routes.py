@@ -15,9 +15,9 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.queries import seats as seat_queries
-from app.association.register.domain import CasePanel, DecisionCited
+from app.association.register.domain.matters import CasePanel, DecisionCited
 from app.association.register.services.hooks import map_decision_urls
 from app.decisions.governing import forms, queries
 from app.decisions.governing.domain import KEEP_GOVERNING, READ_GOVERNING

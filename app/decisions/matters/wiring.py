@@ -19,7 +19,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.jobs import worker
 from app.kernel.ops.upgrade import upgraded
 from app.meetings.agenda.queries.summons.sent_papers import settled_between_meetings
-from app.meetings.corrections.services import ruling_corrected, ruling_correction_proposed, text_corrected
+from app.meetings.corrections.services.drafts import ruling_correction_proposed
+from app.meetings.corrections.services.registration import ruling_corrected, text_corrected
 from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 from app.meetings.minutes.services import attested, attested_immediately
 

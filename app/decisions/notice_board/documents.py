@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.decisions.notice_board.models import Posting
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day, join_words

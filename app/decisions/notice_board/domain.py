@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 
-from app.association.organisation.domain import format_genitive, format_mid_sentence
+from app.association.organisation.domain.bodies import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
 from app.kernel.text.swedish import format_datetime, format_day, pluralize
 

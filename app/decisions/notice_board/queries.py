@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Row, Select, and_, case, func, or_, select
 from sqlalchemy.orm import Session, aliased, contains_eager, joinedload
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard
 from app.association.organisation.queries import has_notice_board_duty
 from app.decisions.notice_board import domain
@@ -24,8 +24,8 @@ from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.text import sensitive_content
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.meeting.change_notices import REMOTE_PLACE
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 

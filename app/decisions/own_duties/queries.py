@@ -19,7 +19,7 @@ from app.decisions.own_duties.models import OwnDuty, OwnDutyDone
 from app.kernel.core import clock
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.calendar.domain import DutyOccurrence, DutyParagraph
 from app.meetings.minutes.domain.facts import ParagraphFacts

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register import queries as register
-from app.association.register.domain import CasePanel
+from app.association.register.domain.matters import CasePanel
 from app.decisions.own_duties import domain, queries, services
 from app.decisions.own_duties.domain import KEEP_DUTIES, READ_DUTIES
 from app.decisions.own_duties.forms import DoneForm, OwnDutyForm

@@ -30,8 +30,7 @@ from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
 from app.meetings.minutes.domain.decision.standard_clauses import IMMEDIATE_CLAUSE, RETURNS, UNDECIDED
 from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 

@@ -7,7 +7,7 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey, ForeignKeyConstraint, 
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import ROLE_WORDS
+from app.association.organisation.domain.bodies import ROLE_WORDS
 from app.association.organisation.models import Body
 from app.association.register.models import Case, RecordFile
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, format_label

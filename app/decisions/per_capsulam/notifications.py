@@ -5,7 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.association.organisation.queries.departures import may_email
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import ReminderEmail

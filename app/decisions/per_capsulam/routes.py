@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import domain
 from app.association.accounts import queries as accounts
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import CasePanel
+from app.association.register.domain.matters import CasePanel
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.services import build_case_choices
 from app.decisions.matters.routes import between

@@ -17,8 +17,8 @@ from app.association.organisation.services import association as association_ser
 from app.association.organisation.services.duties import Duty
 from app.association.outgoing.services import check_typed_text
 from app.association.register import queries as register
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import PerCapsulam
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, ruling_to_json
 from app.association.register.services import cases as register_cases
 from app.association.register.services.readers import Exposure, Rows

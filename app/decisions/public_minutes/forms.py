@@ -5,8 +5,9 @@ from typing import Any, Self
 
 from wtforms import HiddenField, RadioField, SelectField
 
-from app.association.register.domain import PROVISION_HELP
-from app.decisions.public_minutes.domain import BY_HAND, FIELD_WORDS, KIND_WORDS, Kind, SecrecyFinding
+from app.association.register.domain.records import PROVISION_HELP
+from app.decisions.public_minutes.domain.findings import BY_HAND, KIND_WORDS, Kind, SecrecyFinding
+from app.decisions.public_minutes.domain.public_text import FIELD_WORDS
 from app.kernel.http.forms import DateField, Form, LongTextField, TextField, VersionField
 
 FRONT = "front"

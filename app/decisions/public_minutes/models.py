@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Text, 
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.register.models import Record, RecordFile
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.documents.files.models import FileVersion
 from app.documents.secrecy.models import PUBLISHED_FILES
 from app.kernel.database import holds, secrecy

@@ -12,25 +12,22 @@ from sqlalchemy import ColumnElement, and_, exists, extract, func, or_, select, 
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.register import queries as register
-from app.association.register.domain import DecisionCited
+from app.association.register.domain.matters import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.matters.queries.appeals import has_meeting_appeals
-from app.decisions.public_minutes.domain import (
+from app.decisions.public_minutes.domain import attendees
+from app.decisions.public_minutes.domain.copies import Copy
+from app.decisions.public_minutes.domain.findings import (
     MASK,
-    Data,
     Decision,
-    Formality,
     Kind,
     MarkedName,
     ParagraphGround,
     Passage,
     Verdict,
-    attendees,
-    iter_texts,
-    list_substantive_clauses,
 )
-from app.decisions.public_minutes.domain.copies import Copy
 from app.decisions.public_minutes.domain.masking import find_names
+from app.decisions.public_minutes.domain.public_text import Data, Formality, iter_texts, list_substantive_clauses
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, is_own_mask
 from app.documents.files.models import FileVersion
 from app.documents.sealing.models import PdfExport

@@ -11,13 +11,14 @@ from flask import Blueprint, Response, current_app, flash, make_response, render
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_genitive
-from app.association.register.domain import CasePanel, DecisionCited
+from app.association.organisation.domain.bodies import format_genitive
+from app.association.register.domain.matters import CasePanel, DecisionCited
 from app.decisions.after_meeting.domain import Action, Row, Topic, Wanted, build_task
 from app.decisions.matters.queries.appeals import map_public_doubts
 from app.decisions.notice_board.domain import DecisionLine
-from app.decisions.public_minutes import domain, queries, services
-from app.decisions.public_minutes.domain import Kind, SecrecyFinding, Verdict, masking
+from app.decisions.public_minutes import queries, services
+from app.decisions.public_minutes.domain import findings, masking, public_text, publication
+from app.decisions.public_minutes.domain.findings import Kind, SecrecyFinding, Verdict
 from app.decisions.public_minutes.forms import ManualMaskForm, PublishForm, UnpublishForm, VerdictForm
 from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.files import services as files
@@ -26,6 +27,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, permission
 from app.kernel.core.days import date_slug
 from app.kernel.core.errors import LimitReached, NotFound, format_error
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http import rate_limits, ui
@@ -34,7 +36,6 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
 from app.kernel.text import cleaning, search_keys, search_terms
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import PanelLink
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED
 
@@ -60,9 +61,12 @@ def render_minutes_html(snapshot: Mapping[str, Any], court_sentences: Mapping[st
     template = current_app.jinja_env.get_template("decisions/public_minutes/_minutes.html")
     reasons = masking.list_mask_explanations(snapshot)
     text = template.render(
-        d=domain.word_signatures(snapshot), anchor=domain.build_anchor, reasons=reasons, in_court=court_sentences or {}
+        d=public_text.word_signatures(snapshot),
+        anchor=public_text.build_anchor,
+        reasons=reasons,
+        in_court=court_sentences or {},
     )
-    return Markup(domain.MASK.sub(_wrap_mask, text))  # noqa: S704 -- the template escapes
+    return Markup(findings.MASK.sub(_wrap_mask, text))  # noqa: S704 -- the template escapes
 
 
 def format_minutes_title(body_name: str) -> str:
@@ -131,7 +135,7 @@ def _render_search_results(query: str) -> ViewResponse:
             for word in search_terms.split_query(query)
             for spelling in dict.fromkeys((*search_terms.spellings(word), search_keys.stem(word)))
         ],
-        highlighted=domain.highlight_matches,
+        highlighted=findings.highlight_matches,
         title_of=format_minutes_title,
     )
 
@@ -204,7 +208,7 @@ def _list_later_corrections(published: PublishedVersion) -> list[tuple[str, str,
     session = db.session()
     rows = queries.list_corrected_since(session, published.minutes_version_id, published.published_at)
     labels = {row["tal"]: row["nummer"] for row in published.data["paragrafer"]}
-    return [(labels[number], domain.build_anchor(labels[number]), corrected_at) for number, corrected_at in rows]
+    return [(labels[number], public_text.build_anchor(labels[number]), corrected_at) for number, corrected_at in rows]
 
 
 def _add_noindex(response: Response) -> Response:
@@ -267,7 +271,7 @@ def decide(day: date, mark: str) -> ViewResponse:
     meeting = _get_attested_meeting(day)
     treatment = services.load_masking_review(db.session(), meeting.id)
     finding = db.or_404(
-        {domain.hash_finding_key(candidate.key): candidate for candidate in treatment.findings}.get(mark)
+        {findings.hash_finding_key(candidate.key): candidate for candidate in treatment.findings}.get(mark)
     )
     if finding not in treatment.left:
         flash(f"Uppgiften i {finding.where} är redan prövad. Ångra beslutet för att ändra det.", "info")
@@ -301,7 +305,7 @@ def undo(day: date, mark: str) -> ViewResponse:
     """Undo a masking decision."""
     meeting = _get_attested_meeting(day)
     decisions = services.load_masking_review(db.session(), meeting.id).decisions
-    key = next((key for key in decisions if domain.hash_finding_key(key) == mark), None)
+    key = next((key for key in decisions if findings.hash_finding_key(key) == mark), None)
     form = Form()
     if key is None:
         flash("Beslutet är redan ångrat.", "info")
@@ -336,7 +340,7 @@ def _render_publishing(
         form=publish,
         minutes=render_minutes_html(treatment.masked),
         meeting=meeting,
-        kind_words=domain.KIND_WORDS,
+        kind_words=findings.KIND_WORDS,
         left=[_build_finding_row(finding, forms) for finding in treatment.left],
         decided=_list_decided_rows(treatment),
         total=len(treatment.findings),
@@ -344,8 +348,8 @@ def _render_publishing(
         hand_open=bool(hand.summary_errors),
         published=published,
         is_withdrawn=any(_is_withdrawn_as_secret(latest) for latest in published[:1]),
-        version_tag=domain.choose_version_tag,
-        masking_tag=domain.choose_masking_tag,
+        version_tag=publication.choose_version_tag,
+        masking_tag=publication.choose_masking_tag,
         exports={latest.id: queries.find_public_pdf(session, latest) for latest in published[:1]},
         immediate=minutes.list_immediate_versions(session, meeting.id),
         newest_is_same=_is_already_published(published, treatment),
@@ -367,7 +371,7 @@ def _is_already_published(published: list[Any], treatment: services.MaskingRevie
 
 
 def _build_finding_row(finding: SecrecyFinding, forms: dict[str, Form]) -> dict[str, Any]:
-    mark = domain.hash_finding_key(finding.key)
+    mark = findings.hash_finding_key(finding.key)
     return {
         "finding": finding,
         "mark": mark,
@@ -385,7 +389,7 @@ def _list_decided_rows(treatment: services.MaskingReview) -> list[dict[str, Any]
         if finding.key in treatment.decisions
     ]
     by_hand = [
-        (domain.describe_path(treatment.data, decision.passage.path), decision) for decision in treatment.by_hand
+        (public_text.describe_path(treatment.data, decision.passage.path), decision) for decision in treatment.by_hand
     ]
     return [
         {
@@ -393,7 +397,7 @@ def _list_decided_rows(treatment: services.MaskingReview) -> list[dict[str, Any]
             "decision": decision,
             "masked": decision.verdict is Verdict.MASK,
             "whole": decision.passage.whole,
-            "mark": domain.hash_finding_key(decision.key),
+            "mark": findings.hash_finding_key(decision.key),
         }
         for place, decision in (*on_findings, *by_hand)
     ]

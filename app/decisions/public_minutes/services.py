@@ -11,16 +11,18 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services.readers import COPIED_TO_WEB, Exposure, Rows, mark_set
 from app.decisions.notice_board.domain import DecisionLine
-from app.decisions.public_minutes import domain, queries
+from app.decisions.public_minutes import queries
 from app.decisions.public_minutes.documents import (
     build_anonymous_properties,
     build_word_context,
     format_title,
     strip_metadata,
 )
-from app.decisions.public_minutes.domain import Data, Decision, Kind, SecrecyFinding, Verdict, copies, masking
+from app.decisions.public_minutes.domain import copies, masking, public_text, publication
 from app.decisions.public_minutes.domain.attendees import find_secret_attendees
+from app.decisions.public_minutes.domain.findings import LOG_LABELS, Decision, Kind, SecrecyFinding, Verdict
 from app.decisions.public_minutes.domain.masking import apply_masks
+from app.decisions.public_minutes.domain.public_text import Data
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, ShownParagraph
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
@@ -79,7 +81,7 @@ class MaskingReview:
 
     def lets_stand(self, path: str, words: str) -> bool:
         """Say whether a person has decided that these words may be shown at this path."""
-        text = domain.get_text(self.data, path)
+        text = public_text.get_text(self.data, path)
         for decision in self.decisions.values():
             passage = decision.passage
             if (
@@ -124,7 +126,7 @@ def build_masking_review(
     meeting = version.meeting
     frozen = version.file_version.data or {}
     sentences = _map_correction_sentences(session, meeting.id) if has_corrections else {}
-    snapshot = domain.build_public_snapshot(frozen, signed=_list_signatures(version), corrections=sentences)
+    snapshot = public_text.build_public_snapshot(frozen, signed=_list_signatures(version), corrections=sentences)
     marks = queries.map_confidentiality_marks(
         session, [snapshot["dnr"], *(paragraph["dnr"] for paragraph in snapshot["paragrafer"])]
     )
@@ -146,7 +148,9 @@ def list_masked_passages(session: Session, which: queries.MaskSelection = "chose
     passages = []
     for mask in queries.list_masks(session, which):
         corrections = _map_correction_sentences(session, mask.meeting_id) if "rattelser" in mask.path else {}
-        text = domain.get_text(domain.build_public_snapshot(mask.data, signed=(), corrections=corrections), mask.path)
+        text = public_text.get_text(
+            public_text.build_public_snapshot(mask.data, signed=(), corrections=corrections), mask.path
+        )
         passages.append(
             Passage(
                 PassageKind.MASK,
@@ -244,7 +248,7 @@ def mask_by_hand(
     for passage in passages:
         key = f"hand:{passage.path}:{passage.start}-{passage.end}"
         decision = Decision(key, kind, Verdict.MASK, passage, provision.strip(), reason.strip())
-        _store_decision(session, actor, review, decision, domain.describe_path(review.data, passage.path))
+        _store_decision(session, actor, review, decision, public_text.describe_path(review.data, passage.path))
     return len(passages)
 
 
@@ -259,7 +263,7 @@ def undo_masking_decision(session: Session, *, actor: Actor, meeting_id: int, ke
     if current is None:
         raise DomainError("disclosure.unknown")
     reversal = Decision(key, current.kind, Verdict.UNDONE, current.passage)
-    _store_decision(session, actor, review, reversal, domain.describe_path(review.data, current.passage.path))
+    _store_decision(session, actor, review, reversal, public_text.describe_path(review.data, current.passage.path))
 
 
 def _lock_and_load_review(session: Session, meeting_id: int) -> MaskingReview:
@@ -284,7 +288,7 @@ def _store_decision(session: Session, actor: Actor, review: MaskingReview, decis
             decided_by=actor.name,
         )
     )
-    sentence = _LOGGED[decision.verdict].format(what=domain.LOG_LABELS[decision.kind], where=place)
+    sentence = _LOGGED[decision.verdict].format(what=LOG_LABELS[decision.kind], where=place)
     details = {"kind": decision.kind, "provision": decision.provision, "reason": decision.reason}
     _record_audit(session, actor, review.version, decision.verdict, sentence, **details)
     if decision.verdict is Verdict.MASK:
@@ -299,7 +303,7 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 def get_default_unpublish_day(session: Session) -> date | None:
     """Return the default unpublish day for minutes published today; None for never."""
-    return domain.compute_unpublish_day(clock.today(), settings_queries.get_charter(session).published_months)
+    return publication.compute_unpublish_day(clock.today(), settings_queries.get_charter(session).published_months)
 
 
 def publish_minutes(
@@ -391,7 +395,7 @@ def _store_word_file(
     session: Session, actor: Actor, snapshot: Data, number: int, earlier: Sequence[PublishedVersion]
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
-    context = build_word_context(domain.word_signatures(snapshot), number=number, published_on=clock.today())
+    context = build_word_context(public_text.word_signatures(snapshot), number=number, published_on=clock.today())
     mark = files.mark_version(context, number, label="Publicerad")  # the minutes' own code is of the unmasked text
     rendered = files.render_document(
         session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot), mark=mark
@@ -414,9 +418,9 @@ def _build_search_rows(snapshot: Data) -> list[PublishedParagraph]:
         PublishedParagraph(
             position=position,
             label=paragraph["nummer"],
-            anchor=domain.build_anchor(paragraph["nummer"]),
+            anchor=public_text.build_anchor(paragraph["nummer"]),
             heading=paragraph["rubrik"],
-            text=domain.build_search_text(paragraph),
+            text=public_text.build_search_text(paragraph),
         )
         for position, paragraph in enumerate(snapshot["paragrafer"])
     ]

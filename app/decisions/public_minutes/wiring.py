@@ -11,7 +11,8 @@ from app.association.register.services.hooks import (
 )
 from app.association.register.services.readers import exposures
 from app.decisions.after_meeting import services as after_meeting
-from app.decisions.public_minutes import domain, routes, services
+from app.decisions.public_minutes import routes, services
+from app.decisions.public_minutes.domain import error_messages
 from app.documents.secret_text.queries import other_passages
 from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
@@ -19,7 +20,7 @@ from app.kernel.jobs import worker
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     app.register_blueprint(routes.public)
     app.register_blueprint(routes.pages)
     worker.periodic_tasks.subscribe(services.unpublish_expired)

@@ -26,7 +26,7 @@ from app.devtools.demo.people import load_association
 from app.devtools.demo.plans import DemoItem, DemoMeeting
 from app.devtools.demo.play import Player
 from app.kernel.database import db
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 
 APPLICATIONS = 20

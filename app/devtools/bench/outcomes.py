@@ -16,7 +16,7 @@ from app.devtools.demo import following_goals, frozen_on
 from app.devtools.demo.reporting import invented
 from app.devtools.demo.surveys import invent_counts
 from app.finance.activities.services import store_activity
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import OwnAnswers, OwnDescription
@@ -24,8 +24,8 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain.activities import build_project_activity
 from app.funding.payments.queries import get_account_version
 from app.funding.payments.services import adjustments
-from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
@@ -55,7 +55,7 @@ def seed_years(session: Session, actor: Actor, years: range, initiatives: int = 
             select(Initiative).filter_by(starts_on=date(year, 1, 1)).order_by(Initiative.id)
         ).all()
         for initiative in granted:
-            if report_queries.get_schedule(session, initiative).rows:  # the others are late
+            if schedules.get_schedule(session, initiative).rows:  # the others are late
                 _report_on_grant(session, actor, initiative)
                 if year != years[-1]:
                     version = get_account_version(session, initiative)
@@ -90,12 +90,12 @@ def _run_own_project(session: Session, actor: Actor, name: str, direction: Initi
 
 def _send_final_report(session: Session, actor: Actor, initiative: Initiative) -> None:
     """Waive the earlier reports, so that the last one covers the whole year, and have it accepted."""
-    *earlier, final = report_queries.get_schedule(session, initiative).periods
+    *earlier, final = schedules.get_schedule(session, initiative).periods
     for period in earlier:
         reports.waive_report(session, actor=actor, initiative=initiative, number=period.number, reason="Kort insats.")
     report_args: dict[str, Any] = {"actor": actor, "initiative": initiative, "number": final.number}
     with frozen_on(final.due_on):
-        sheet = build_sheet(session, report_queries.get_schedule(session, initiative), final.number)
+        sheet = build_sheet(session, schedules.get_schedule(session, initiative), final.number)
         row = reports.save_report(session, version=0, answers=invented(sheet, initiative.id % 5), **report_args)
         reports.send_report(session, version=row.version_id, **report_args)
         if not initiative.is_own:

@@ -24,7 +24,7 @@ from app.documents.files.services import render_and_store
 from app.documents.files.services.templates import load_sample
 from app.documents.kinds import ANSOKAN, BEREDNINGSUNDERLAG, GRUPPRAPPORT, RAPPORT
 from app.kernel.core import clock
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.agenda.queries.items.agenda import load_agenda
 from app.meetings.agenda.services.annexes.annex_files import attach_stored_files

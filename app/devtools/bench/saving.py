@@ -14,7 +14,7 @@ from werkzeug.datastructures import MultiDict
 
 from app.devtools import bench
 from app.devtools.bench import BenchRow, budgets, pages
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.minutes.services.lifecycle.open_and_close import begin_minutes
 

@@ -21,7 +21,7 @@ from app.devtools.demo.plans import DemoMeeting
 from app.devtools.seed_files import one_page_pdf
 from app.funding.applications.models import Preparation
 from app.kernel.core import clock
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 APPLICATIONS, OTHER_ITEMS, IN_GROUP = 4, 16, 10
 

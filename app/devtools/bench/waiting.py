@@ -22,7 +22,7 @@ from app.documents.pdf import to_archival_pdf
 from app.documents.sealing.models import PdfExport
 from app.kernel.core.state_machine import ACTIVE_JOB_STATES
 from app.kernel.database import db
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 
 _CONVERSIONS = 5

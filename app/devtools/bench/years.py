@@ -14,22 +14,30 @@ from sqlalchemy import func, insert, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.models import Body, NoticeBoard
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.domain.records import CaseState, RecordDirection
 from app.association.register.models import Case, Record
 from app.decisions.notice_board.models import Posting
 from app.devtools.bench.minutes import SampleMinutes, create_sample
 from app.documents.files.domain import DOCX
 from app.documents.files.models import Document, FileVersion
-from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.agreements.domain.states import AgreementState, SignedBy
 from app.funding.agreements.models import Agreement
-from app.funding.applications import domain, models
-from app.funding.rulings.domain import Stage
+from app.funding.applications import models
+from app.funding.applications.domain.states import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    DecisionKind,
+    InitiativeDirection,
+)
+from app.funding.rulings.domain.ruling import Stage
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, GrantLine, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.audit_text import AuditText, prepare_text
 from app.kernel.database.db import Base
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import (
@@ -247,7 +255,7 @@ def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool
     for n in range(APPLICATIONS):
         key, case_id, record_id = (first_ids[model] + n for model in (models.Application, Case, Record))
         pending, granted = is_newest and n >= APPLICATIONS - _PENDING, _is_granted(n)
-        outcome = domain.ApplicationOutcome.GRANTED if granted else domain.ApplicationOutcome.REJECTED
+        outcome = ApplicationOutcome.GRANTED if granted else ApplicationOutcome.REJECTED
         if not pending:
             yield _row(
                 RecordedDecision,
@@ -265,12 +273,12 @@ def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool
             id=key,
             case_id=case_id,
             form_version=1,
-            state=domain.ApplicationState.REGISTERED if pending else domain.ApplicationState.CLOSED,
+            state=ApplicationState.REGISTERED if pending else ApplicationState.CLOSED,
             name=f"Insatsen Vägen {n + 1}",
             organisation="Medlefors folkhögskola" if n % 3 else "Norsjö kommun",
             organisation_number="894701-8480",
-            kind=(domain.ApplicationKind.NEW, domain.ApplicationKind.EXTENSION, domain.ApplicationKind.ESF)[n % 3],
-            direction=domain.InitiativeDirection.STRUCTURAL if n % 5 == 0 else domain.InitiativeDirection.INDIVIDUAL,
+            kind=(ApplicationKind.NEW, ApplicationKind.EXTENSION, ApplicationKind.ESF)[n % 3],
+            direction=InitiativeDirection.STRUCTURAL if n % 5 == 0 else InitiativeDirection.INDIVIDUAL,
             starts_on=start + timedelta(days=220),
             ends_on=start + timedelta(days=580),
             applied_ore=_ORE,
@@ -293,7 +301,7 @@ def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool
                 application_id=key,
                 round=1,
                 stage=Stage.DECISION,
-                kind=domain.DecisionKind.GRANT if granted else domain.DecisionKind.REJECT,
+                kind=DecisionKind.GRANT if granted else DecisionKind.REJECT,
                 reasons="" if granted else "Ramen räcker inte.",
                 record_id=record_id,
                 written_at=_to_datetime(start + timedelta(days=200)),

@@ -14,7 +14,7 @@ from app.decisions.extracts import services as extracts
 from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.public_minutes import queries as public_queries
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import Kind
+from app.decisions.public_minutes.domain.findings import Kind
 from app.devtools import seed_people
 from app.devtools.demo import frozen_on, meeting_events, people
 from app.devtools.demo.play import Player
@@ -22,10 +22,10 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.days import working_day_on_or_before
 from app.kernel.database import db
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.review import services as review
@@ -123,9 +123,9 @@ def _correct_and_republish(player: Player) -> None:
     meeting, paragraph = get_paragraph(player.session, Paragraph.background_words.contains(_WRONG_AMOUNT), _S.FINAL)
     with _frozen_after_attestation(player, meeting, _CORRECTED_AFTER):
         correction_args: dict[str, Any] = {"number": paragraph.number, "request": _ERROR}
-        prepared = corrections.prepare_correction(**player.cast.on(meeting), **correction_args)
+        prepared = drafts.prepare_correction(**player.cast.on(meeting), **correction_args)
         credentials = {"password": seed_people.PASSWORD, "code": seed_people.current_totp_code()}
-        corrections.sign_correction(
+        signatures.sign_correction(
             **player.cast.on(meeting), **correction_args, sha256=prepared.sha256, credentials=credentials
         )
         _publish_minutes(player, meeting)

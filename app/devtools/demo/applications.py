@@ -5,16 +5,17 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
-from app.association.register.domain import MatterPaper
+from app.association.register.domain.matters import MatterPaper
 from app.devtools.demo import ApplicationArgs, budgeting, frozen_on, office_day
 from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import Plan, load_application_plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
 from app.devtools.seed_files import one_page_pdf
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationOutcome, DecisionKind, Stance, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import ApplicationOutcome, DecisionKind, Stance
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import completions, drafts, invitations, submissions
@@ -30,7 +31,7 @@ from app.funding.preparation.services.group_meeting import meetings
 from app.funding.preparation.services.opinions import member_opinions
 from app.funding.preparation.services.opinions import rounds as round_services
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import Cell, Ruling, get_full_amounts
+from app.funding.rulings.domain.ruling import Cell, Ruling, get_full_amounts
 from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role

@@ -13,7 +13,9 @@ from app.devtools.demo.recess import is_recess
 from app.kernel.core.actor import Role
 from app.kernel.core.days import working_day_on_or_before
 from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.items import agenda, waiting_matters

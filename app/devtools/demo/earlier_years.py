@@ -15,8 +15,9 @@ from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjustments
-from app.funding.reports import queries, services
+from app.funding.reports import services
 from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -61,7 +62,7 @@ def play_initiatives(session: Session, office: Actor) -> None:
             initiative = _import_initiative(session, office, seed, paragraph=41 + index)
         with frozen_on(date(YEARS[-1], 12, 20)):
             _enter_payments(session, office, initiative, seed)
-        for period in queries.get_schedule(session, initiative).periods[1:]:
+        for period in schedules.get_schedule(session, initiative).periods[1:]:
             with frozen_on(period.due_on - timedelta(days=12)):
                 _submit_report(session, office, initiative, seed, period.number)
         with frozen_on(date(YEARS[-1] + 1, 2, 21)):
@@ -101,7 +102,7 @@ def _enter_payments(session: Session, office: Actor, initiative: Initiative, see
 
 def _submit_report(session: Session, office: Actor, initiative: Initiative, seed: PastInitiative, number: int) -> None:
     """Fill in, send and accept one report as the office."""
-    sheet = build_sheet(session, queries.get_schedule(session, initiative), number)
+    sheet = build_sheet(session, schedules.get_schedule(session, initiative), number)
     report_args: dict[str, Any] = {"actor": office, "initiative": initiative, "number": number}
     row = services.save_report(session, version=0, answers=_build_report_answers(sheet, seed), **report_args)
     services.send_report(session, version=row.version_id, **report_args)

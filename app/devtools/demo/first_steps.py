@@ -11,7 +11,7 @@ from app.devtools.demo.play import CLOSING_TEXTS, Player
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.services import confirm
 from app.funding.agreements.services import choose_payment_rhythm
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.locking.unconfirmed_defaults import summarize_roster
 from app.meetings.minutes.queries import load_minutes

@@ -15,7 +15,8 @@ from app.funding.reports import services as reports
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.days import working_day_on_or_after
-from app.meetings.agenda.domain import MeetingState, WaitingReason
+from app.meetings.agenda.domain.items.agenda import WaitingReason
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.items.agenda import list_waiting_matters
 from app.meetings.agenda.services.items import waiting_matters

@@ -10,14 +10,15 @@ from app.devtools.demo import earlier_years, frozen_on
 from app.devtools.demo.reporting import invented
 from app.devtools.seed_files import read_seed, to_dataclass
 from app.finance.budget.domain.plan import YEAR_OFFSETS
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.figures.domain.goals import THINGS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import OwnAnswers, OwnDescription
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.services import describe_own_project
-from app.funding.reports import queries, services
+from app.funding.reports import services
 from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 
@@ -72,9 +73,9 @@ def _build_description(
 
 
 def _send_reports(session: Session, office: Actor, project: Initiative, seed: OwnProject, today: date) -> None:
-    for period in queries.get_schedule(session, project).periods:
+    for period in schedules.get_schedule(session, project).periods:
         if (day := period.due_on - timedelta(days=20)) < today:
-            sheet = build_sheet(session, queries.get_schedule(session, project), period.number)
+            sheet = build_sheet(session, schedules.get_schedule(session, project), period.number)
             report_args: dict[str, Any] = {"actor": office, "initiative": project, "number": period.number}
             with frozen_on(day):
                 row = services.save_report(session, version=0, answers=_build_answers(sheet, seed), **report_args)

@@ -10,7 +10,7 @@ from app.association.accounts.domain import sort_key
 from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.models import Person, Totp, User
 from app.association.accounts.services import strong
-from app.association.organisation.domain import ROLE_WORDS, BodyKind
+from app.association.organisation.domain.bodies import ROLE_WORDS, BodyKind
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.devtools import seed_people
 from app.devtools.demo import ActorArgs, ApplicationArgs, MeetingArgs

@@ -6,8 +6,9 @@ from typing import Any
 
 from app.devtools.seed_applications import SeedInitiative
 from app.devtools.seed_files import read_seed, to_dataclass
-from app.funding.applications.domain import DecisionKind, Stance
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.funding.applications.domain.states import DecisionKind, Stance
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 OFFICE_ROOM = "Kansliet, Torggatan 3, Skellefteå"
 _KRONOR_A_MONTH = 22_500

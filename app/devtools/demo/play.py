@@ -7,11 +7,12 @@ from functools import partial
 from sqlalchemy import update
 
 from app.association.accounts.models import Person
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.decisions.notice_board import queries as notice_board_queries
-from app.decisions.notice_board import services as notice_board
+from app.decisions.notice_board.services import postings
+from app.decisions.notice_board.services.take_down import confirm_stayed_up, needs_confirmation, take_down_due_notices
 from app.devtools.demo import between, budgeting, frozen_on, governing, meeting_events, office_day
 from app.devtools.demo.applications import ApplicationPlayer
 from app.devtools.demo.people import Cast, build_actor
@@ -23,7 +24,8 @@ from app.kernel.core.days import next_working_day, working_day_on_or_before
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
@@ -296,7 +298,7 @@ class Player:
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
         """Put the notice, or that of one §, up on the members' boards."""
         for board in notice_board_queries.list_missing_boards(self.session, meeting.id, paragraph_id):
-            notice_board.register_postings(
+            postings.register_postings(
                 **self.cast.office,
                 meeting_id=meeting.id,
                 board_ids=[board.id],
@@ -306,11 +308,11 @@ class Player:
 
     def take_down(self, _meeting: Meeting) -> None:
         """Take down every notice whose appeal period is over, for any meeting."""
-        notice_board.take_down_due_notices(self.session)
+        take_down_due_notices(self.session)
         for posting in notice_board_queries.list_active_postings(self.session):
-            if notice_board.needs_confirmation(self.session, posting):
+            if needs_confirmation(self.session, posting):
                 meeting_id = posting.minutes_version.meeting_id
-                notice_board.confirm_stayed_up(**self.cast.office, meeting_id=meeting_id, posting_id=posting.id)
+                confirm_stayed_up(**self.cast.office, meeting_id=meeting_id, posting_id=posting.id)
 
 
 def _decision_without_proposal(row: Paragraph) -> list[str]:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
-from app.association.register.domain import PROVISION_EXAMPLE
+from app.association.register.domain.records import PROVISION_EXAMPLE
 from app.devtools.demo import frozen_on
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import working_day_on_or_before

@@ -9,8 +9,9 @@ from sqlalchemy.orm import Session
 from app.devtools.demo import frozen_on
 from app.funding.figures.domain.goals import meets_target
 from app.funding.preparation.queries import list_groups
-from app.funding.reports import queries, services
+from app.funding.reports import services
 from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.queries import access, schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 
@@ -55,15 +56,15 @@ def play_reports(session: Session, owner: Actor, office: Actor, today: date) -> 
     """Submit the reports that are past due, and accept all but the latest."""
     due = [
         (schedule.initiative, [due_period for due_period in schedule.periods if due_period.due_on < today])
-        for schedule in queries.list_schedules(session)
+        for schedule in schedules.list_schedules(session)
         if not schedule.initiative.moved_in
     ]
     due = sorted((entry for entry in due if entry[1]), key=lambda entry: entry[1][-1].due_on, reverse=True)
     for index, (initiative, periods) in enumerate(due):
-        author = owner if owner.person_id in queries.load_writer_access(session, initiative).owner_side else office
+        author = owner if owner.person_id in access.load_writer_access(session, initiative).owner_side else office
         initiative.following_body = list_groups(session)[0]
         for period in periods:
-            sheet = build_sheet(session, queries.get_schedule(session, initiative), period.number)
+            sheet = build_sheet(session, schedules.get_schedule(session, initiative), period.number)
             report_args: dict[str, Any] = {"initiative": initiative, "number": period.number}
             with frozen_on(period.due_on - timedelta(days=2)):
                 row = services.save_report(

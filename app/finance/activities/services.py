@@ -5,7 +5,7 @@ from sqlalchemy.orm import Session
 
 from app.finance.activities import queries
 from app.finance.activities.models import ActivityJoin, StoredActivity
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.initiatives import services as initiatives
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import counters

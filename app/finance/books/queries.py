@@ -10,7 +10,7 @@ from itertools import product
 from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import get_association
 from app.finance.activities.domain import Activities

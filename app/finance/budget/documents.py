@@ -5,7 +5,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import build_letterhead
+from app.association.organisation.domain.letterhead import build_letterhead
 from app.documents.word import parse_prose
 from app.finance.budget import queries
 from app.finance.budget.domain.contribution_shares import MemberShare, Request

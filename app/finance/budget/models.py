@@ -7,7 +7,7 @@ from sqlalchemy import JSON, BigInteger, CheckConstraint, ForeignKey, Index, Uni
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import MemberOrganisation
-from app.association.register.domain import DecisionCited
+from app.association.register.domain.matters import DecisionCited
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.finance.budget.domain.consultation import Answer, Stance, choose_answer_tag

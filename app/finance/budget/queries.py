@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.accounts.domain import hash_token
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
-from app.association.register.domain import MeetingAhead
+from app.association.register.domain.matters import MeetingAhead
 from app.finance.activities.queries import list_counted_project_ids, read_activities
 from app.finance.books import queries as books
 from app.finance.books.models import Book

@@ -44,8 +44,9 @@ from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
-from app.funding.reports import queries as reports
-from app.funding.reports.queries import load_situation
+from app.funding.reports.queries import results
+from app.funding.reports.queries.results import load_situation
+from app.funding.reports.queries.schedules import Schedule, load_schedules
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import memo
@@ -387,7 +388,7 @@ def _find_participant_cost(
 
 
 def _build_reported_initiative(
-    initiative_year: reports.InitiativeYear, schedule: reports.Schedule, as_of: date
+    initiative_year: results.InitiativeYear, schedule: Schedule, as_of: date
 ) -> ReportedInitiative:
     initiative, goals, today = initiative_year.initiative, initiative_year.goals, clock.today()
     period_ends = (period.ends_on for period in schedule.periods if date(as_of.year, 1, 1) <= period.ends_on <= as_of)
@@ -399,9 +400,9 @@ def _build_reported_initiative(
         has_reported=bool(initiative_year.latest),
         settled_to=initiative_year.settled_to,
         reportable_to=max(period_ends, default=date.min),
-        goal_notes=reports.describe_goal_reporting(schedule, goals, as_of.year, today) if goals else "",
+        goal_notes=results.describe_goal_reporting(schedule, goals, as_of.year, today) if goals else "",
         agreed_goals=[goal for goal in initiative.goals if goal.get("goal")],
-        report_to_come=reports.find_report_to_come(schedule, as_of, today),
+        report_to_come=results.find_report_to_come(schedule, as_of, today),
     )
 
 
@@ -410,7 +411,7 @@ def _load_participation(
 ) -> Participation:
     """Load the year's reported participants and goals, hiding small groups (rule SMALL)."""
     min_group_size = settings_queries.get_charter(session).smallest_group
-    schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)]
+    schedules = [schedule.until(as_of) for schedule in load_schedules(session, active_initiatives)]
     year_situation = load_situation(session, schedules, year=year, today=clock.today(), least=min_group_size)
     schedule_by_id = {schedule.initiative.id: schedule for schedule in schedules}
     initiatives = [
@@ -420,8 +421,8 @@ def _load_participation(
     names = {initiative.id: initiative.name for initiative in active_initiatives}
     previous_results = year_situation.before
     previous = PreviousParticipation(names, previous_results) if previous_results and previous_results.lines else None
-    summary = f"{year_situation.summary} {reports.describe_reach(schedules, year, as_of)}".strip()
-    unaccepted = reports.describe_unaccepted(schedules, year)
+    summary = f"{year_situation.summary} {results.describe_reach(schedules, year, as_of)}".strip()
+    unaccepted = results.describe_unaccepted(schedules, year)
     attended = {
         row.initiative.id: None if is_small(row.attended, min_group_size) else row.attended
         for row in year_situation.initiative_years
@@ -435,7 +436,7 @@ def _load_participation(
         previous,
         unaccepted,
         attended,
-        late_start_note=reports.describe_late_starts(schedules, year),
+        late_start_note=results.describe_late_starts(schedules, year),
     )
 
 

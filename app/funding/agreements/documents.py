@@ -5,14 +5,15 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, PaymentRhythm
 from app.association.organisation.queries import get_member_number
 from app.association.organisation.queries.settings import get_charter
-from app.funding.agreements import domain
 from app.funding.agreements.domain.conditions import join_with_terms
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments
 from app.funding.agreements.domain.opening_sentences import Undertaking
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.agreements.domain.terms import Terms
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import drafts, list_imported_report_days, map_imported_payments
 from app.funding.agreements.queries.annex import cite_application
@@ -34,7 +35,7 @@ from app.kernel.text.swedish import join_words
 
 def get_agreement_context(session: Session, application: Application, agreement: Agreement | None) -> Context:
     """Return the agreement's template data: as offered, or as the draft reads now."""
-    if agreement and agreement.state is not domain.AgreementState.DRAFT:
+    if agreement and agreement.state is not AgreementState.DRAFT:
         if agreement.file_version and agreement.file_version.data:
             return agreement.file_version.data
         # Agreed outside Klubba, which knows its figures but not its wording.
@@ -42,7 +43,7 @@ def get_agreement_context(session: Session, application: Application, agreement:
     return build_agreement_context(session, application, drafts.get_draft_terms(session, application, agreement))
 
 
-def build_agreement_context(session: Session, application: Application, terms: domain.Terms) -> Context:
+def build_agreement_context(session: Session, application: Application, terms: Terms) -> Context:
     """Build the data for the OVERENSKOMMELSE template from the terms and the ruling in effect."""
     facts = _build_facts(session, application, terms)
     is_cancellation = application.topic is Topic.CANCEL
@@ -111,7 +112,7 @@ def _describe_annex(session: Session, application: Application) -> str:
     return "\n".join(lines)
 
 
-def _build_facts(session: Session, application: Application, terms: domain.Terms) -> Context:
+def _build_facts(session: Session, application: Application, terms: Terms) -> Context:
     granted = drafts.sum_granted_by_year(session, application)
     moved = drafts.get_moves_since_change(session, application)
     answers = queries.get_answers(session, application.id)
@@ -164,7 +165,7 @@ def _build_facts(session: Session, application: Application, terms: domain.Terms
     }
 
 
-def _build_report_rows(session: Session, application: Application, terms: domain.Terms) -> list[Context]:
+def _build_report_rows(session: Session, application: Application, terms: Terms) -> list[Context]:
     """Build a row per report, except for the past dates that an import generated."""
     left_out = {day for day in list_imported_report_days(session, application) if day <= clock.today()}
     return [
@@ -174,7 +175,7 @@ def _build_report_rows(session: Session, application: Application, terms: domain
     ]
 
 
-def _build_payment_rows(session: Session, application: Application, terms: domain.Terms) -> list[Context]:
+def _build_payment_rows(session: Session, application: Application, terms: Terms) -> list[Context]:
     """Build a row per payment. An imported grant's money gets one row without a date, since its plan is unknown."""
     repeats_earlier_plan = application.moved_in or application.topic
     generated = map_imported_payments(session, application) if repeats_earlier_plan else {}

@@ -8,13 +8,20 @@ from typing import Any
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from app.funding.agreements.domain import AgreementState, earlier_grants
+from app.funding.agreements.domain import earlier_grants
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.services import write_terms
-from app.funding.applications import domain, models, queries
+from app.funding.applications import models, queries
 from app.funding.applications.domain import form
-from app.funding.rulings import domain as ruling_domain
-from app.funding.rulings.domain import Stage
+from app.funding.applications.domain.states import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    DecisionKind,
+    InitiativeDirection,
+)
+from app.funding.rulings.domain.ruling import WHOLE_AMOUNT, Stage
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -33,14 +40,14 @@ def create_imported_grant(
         moved_in=True,
         case_id=case_id,
         form_version=form.LATEST_FORM,
-        state=domain.ApplicationState.CLOSED,
+        state=ApplicationState.CLOSED,
         name=grant.name,
         organisation=grant.owner,
         direction=grant.direction,
         starts_on=grant.starts_on,
         ends_on=grant.ends_on,
         created_at=clock.now(),
-        outcome=domain.ApplicationOutcome.GRANTED,
+        outcome=ApplicationOutcome.GRANTED,
         applied_ore=total,
         granted_ore=total,
         paragraph_label=grant.label,
@@ -51,13 +58,10 @@ def create_imported_grant(
         application=application,
         round=1,
         stage=Stage.DECISION,
-        kind=domain.DecisionKind.GRANT,
+        kind=DecisionKind.GRANT,
         written_at=clock.now(),
         written_by=author_name,
-        lines=[
-            GrantLine(year=year, position=0, text=ruling_domain.WHOLE_AMOUNT, ore=ore)
-            for year, ore in grant.ore.items()
-        ],
+        lines=[GrantLine(year=year, position=0, text=WHOLE_AMOUNT, ore=ore) for year, ore in grant.ore.items()],
     )
     agreement = Agreement(
         moved_in=True, application=application, number=1, state=AgreementState.SIGNED, signed_on=grant.paid_from
@@ -67,7 +71,7 @@ def create_imported_grant(
     session.flush()
     initiative_answers = {
         "name": grant.name,
-        "kind": str(domain.ApplicationKind.NEW),
+        "kind": str(ApplicationKind.NEW),
         "direction": str(grant.direction),
         "starts_on": grant.starts_on.isoformat(),
         "ends_on": grant.ends_on.isoformat(),
@@ -78,12 +82,7 @@ def create_imported_grant(
 
 
 def set_direction_and_goals(
-    session: Session,
-    *,
-    actor: Actor,
-    application: models.Application,
-    direction: domain.InitiativeDirection,
-    goals: list[Any],
+    session: Session, *, actor: Actor, application: models.Application, direction: InitiativeDirection, goals: list[Any]
 ) -> None:
     """Store an imported grant's direction and goals, for a later change to inherit."""
     application.direction = direction

@@ -9,7 +9,8 @@ from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
 from wtforms import Form as Plain
 from wtforms.validators import InputRequired, Optional
 
-from app.funding.agreements.domain import SIGNED_WORDS, PlannedPayment, PlannedReport, SignedBy, Terms
+from app.funding.agreements.domain.states import SIGNED_WORDS, SignedBy
+from app.funding.agreements.domain.terms import PlannedPayment, PlannedReport, Terms
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost, get_category_label
 from app.funding.applications.forms import NumbersForm
 from app.kernel.core.money import format_kronor

@@ -7,7 +7,7 @@ from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
-from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.agreements.domain.states import AgreementState, SignedBy
 from app.funding.applications.domain.grant_changes import Line
 from app.funding.applications.models import Application, unique_per_application
 from app.kernel.database import holds

@@ -14,24 +14,32 @@ from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.files.domain import SCAN_TYPES
 from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.funding.agreements import documents as agreement_documents
-from app.funding.agreements import domain, queries
-from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState, SignedBy, Terms
+from app.funding.agreements import queries
+from app.funding.agreements.domain.states import (
+    AGREEMENT_MACHINE,
+    AgreementEvent,
+    AgreementState,
+    ReturnedCopy,
+    SignedBy,
+)
+from app.funding.agreements.domain.terms import PlannedReport, SignedAgreement, Terms, follow_ruling
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.agreements.queries import by_letter, drafts, report_plans
 from app.funding.agreements.queries.annex import list_annex_files
 from app.funding.applications import documents as application_documents
-from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import WriterPart, budget
+from app.funding.applications.domain import budget
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.grant_changes import Line, Topic
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.queries.doubts import require_no_doubt
@@ -49,9 +57,9 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook()
+agreement_signed: Hook[[Session, Actor, SignedAgreement], None] = Hook()
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
-signing_postponed: Hook[[Session, domain.SignedAgreement], None] = Hook()
+signing_postponed: Hook[[Session, SignedAgreement], None] = Hook()
 """Called before the day of signing is corrected to a later one. It may raise DomainError."""
 
 
@@ -139,7 +147,7 @@ def add_report_days(
     agreement = queries.find_agreement(session, application_id)
     agreement = agreement or begin_agreement(session, actor=actor, application_id=application_id)
     terms = drafts.get_draft_terms(session, application, agreement)
-    reports = {day: domain.PlannedReport(day) for day in days}
+    reports = {day: PlannedReport(day) for day in days}
     for report in terms.reports:
         has_been_due = application.topic is not None and report.due_on <= clock.today()
         if report.final or has_been_due or not replaces_others:
@@ -312,7 +320,7 @@ def following_revision(
             recall_agreement(session, actor=actor, application_id=application.id)
     elif before and agreement.state is AgreementState.DRAFT and not drafts.check_agreement_is_due(application):
         after = drafts.build_terms_paid_by(session, application, rhythm)
-        replace_terms(session, agreement, domain.follow_ruling(terms, before, after))
+        replace_terms(session, agreement, follow_ruling(terms, before, after))
     else:
         give_up_agreement(session, actor=actor, application_id=application.id)
 
@@ -374,16 +382,14 @@ def return_copy(session: Session, *, actor: Actor, application_id: int, reason: 
     return agreement
 
 
-def find_returned_copy(session: Session, agreement: Agreement) -> domain.ReturnedCopy | None:
+def find_returned_copy(session: Session, agreement: Agreement) -> ReturnedCopy | None:
     """Return why the owner's copy was returned, while another is awaited."""
     if agreement.state is not AgreementState.OFFERED or agreement.is_handed_in:
         return None
     message = queries.find_return_message(session, agreement)
     if message is None:
         return None
-    return domain.ReturnedCopy(
-        message.created_at, "" if message.is_erased else files.read_content(message).decode().strip()
-    )
+    return ReturnedCopy(message.created_at, "" if message.is_erased else files.read_content(message).decode().strip())
 
 
 def _store_signed_copy(
@@ -442,11 +448,11 @@ def _put_in_force(session: Session, actor: Actor, agreement: Agreement, ground: 
     """Let the agreement begin or change its initiative, and close the application."""
     application = agreement.application
     require_no_doubt(session, application.id)
-    signed = domain.SignedAgreement(agreement.id, application.id, db.require(agreement.signed_on))
+    signed = SignedAgreement(agreement.id, application.id, db.require(agreement.signed_on))
     agreement_signed(session, actor, signed)
-    if application.state is application_domain.ApplicationState.DECIDED:  # from now on it is an initiative
+    if application.state is ApplicationState.DECIDED:  # from now on it is an initiative
         log_text = f"avslutade {application.noun}: {ground}"
-        services.advance_application(session, actor, application, application_domain.ApplicationEvent.CLOSE, log_text)
+        services.advance_application(session, actor, application, ApplicationEvent.CLOSE, log_text)
 
 
 def choose_letter(session: Session, *, actor: Actor, application_id: int, suffices: bool) -> None:
@@ -496,7 +502,7 @@ def correct_signing(
             raise DomainError("agreement.day_of_change", field="signed_on")
         _validate_signing_date(application, signed_on)
         if signed_on > db.require(agreement.signed_on):
-            signing_postponed(session, domain.SignedAgreement(agreement.id, application.id, signed_on))
+            signing_postponed(session, SignedAgreement(agreement.id, application.id, signed_on))
         changes.append(f"dagen för underskriften från {agreement.signed_on} till {signed_on}")
         agreement.signed_on = signed_on
     if filename or content:

@@ -6,12 +6,12 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import build_letterhead
+from app.association.organisation.domain.letterhead import build_letterhead
 from app.association.organisation.queries import get_association
 from app.association.organisation.queries.departures import may_email
 from app.documents.files.domain import clean_filename_part
 from app.funding.applications import queries
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Application
 from app.kernel.core import clock
 

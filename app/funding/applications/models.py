@@ -17,19 +17,32 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation
-from app.association.register.domain import DecisionCited
+from app.association.register.domain.matters import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
-from app.funding.applications import domain
 from app.funding.applications.domain import call_form, calls, grant_changes, opinions
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.answers import read_signatory
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM
 from app.funding.applications.domain.group_amounts import Share
 from app.funding.applications.domain.opinions import CountedOpinion, Tally
+from app.funding.applications.domain.states import (
+    DIRECTION_WORDS,
+    GRANTED,
+    KIND_WORDS,
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    CompletionState,
+    InitiativeDirection,
+    OpinionState,
+    Stance,
+    cite_decision,
+)
 from app.kernel.core import clock
 from app.kernel.database import holds, points, secrecy
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
@@ -96,10 +109,10 @@ class Application(Base):
 
     __tablename__ = "application"
     __table_args__ = (
-        enum_check("state", domain.ApplicationState),
-        enum_check("kind", domain.ApplicationKind),
-        enum_check("direction", domain.InitiativeDirection),
-        enum_check("outcome", domain.ApplicationOutcome),
+        enum_check("state", ApplicationState),
+        enum_check("kind", ApplicationKind),
+        enum_check("direction", InitiativeDirection),
+        enum_check("outcome", ApplicationOutcome),
         CheckConstraint("state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"),
         # Rule DEC: an outcome, its § and its day come together, and only then is it decided.
         CheckConstraint("(outcome IS NOT NULL) = (state IN ('decided', 'closed'))", name="decided_has_outcome"),
@@ -143,13 +156,13 @@ class Application(Base):
         "criteria", info=holds.typed("Utlysningens bedömningskriterier i en ansökan")
     )
     criteria_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    state: Mapped[domain.ApplicationState] = mapped_column(default=domain.ApplicationState.DRAFT)
+    state: Mapped[ApplicationState] = mapped_column(default=ApplicationState.DRAFT)
     # What lists and searches ask for; written from the answers by the same service that saves them.
     name: Mapped[str] = mapped_column(default="", info=holds.naming(holds.typed("Namn på en ansökan")))
     organisation: Mapped[str] = mapped_column(default="", info=holds.typed("Sökande organisation"))
     organisation_number: Mapped[str] = mapped_column(default="", info=holds.corrected("Sökandens organisationsnummer"))
-    kind: Mapped[domain.ApplicationKind] = mapped_column(default=domain.ApplicationKind.NEW)
-    direction: Mapped[domain.InitiativeDirection | None]
+    kind: Mapped[ApplicationKind] = mapped_column(default=ApplicationKind.NEW)
+    direction: Mapped[InitiativeDirection | None]
     starts_on: Mapped[date | None]
     ends_on: Mapped[date | None]
     applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
@@ -164,7 +177,7 @@ class Application(Base):
     # why one party type is enough (F5)
     parties_override: Mapped[str] = mapped_column(default="", info=holds.typed("Skäl till att en part räcker"))
     reserved: Mapped[bool] = mapped_column(default=False)  # counts as reserved in the frame (FRAME)
-    outcome: Mapped[domain.ApplicationOutcome | None]
+    outcome: Mapped[ApplicationOutcome | None]
     granted_ore: Mapped[int | None] = mapped_column(BigInteger)
     paragraph_label: Mapped[str] = mapped_column(default="", info=holds.NO_TEXT)
     decided_on: Mapped[date | None]
@@ -243,15 +256,13 @@ class Application(Base):
     def kind_words(self) -> str:
         """The Swedish label of the change's topic, or else of the application's kind."""
         return (
-            grant_changes.get_topic_words(self.topic, adds_time=self.adds_time)
-            if self.topic
-            else domain.KIND_WORDS[self.kind]
+            grant_changes.get_topic_words(self.topic, adds_time=self.adds_time) if self.topic else KIND_WORDS[self.kind]
         )
 
     @property
     def direction_words(self) -> str:
         """The Swedish label of the direction; empty when it is not set."""
-        return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
+        return DIRECTION_WORDS[self.direction] if self.direction else ""
 
     @property
     def case_number(self) -> str:
@@ -302,7 +313,7 @@ class Application(Base):
     @property
     def decision_words(self) -> str:
         """The decision's § and date; an imported decision may lack its date."""
-        return domain.cite_decision(self.paragraph_label, self.decided_on)
+        return cite_decision(self.paragraph_label, self.decided_on)
 
     @property
     def decision_cited(self) -> DecisionCited:
@@ -328,7 +339,7 @@ class Application(Base):
     @property
     def awaits_agreement(self) -> bool:
         """Say whether it is granted, and neither signed for nor declined."""
-        return self.state is domain.ApplicationState.DECIDED and self.outcome in domain.GRANTED
+        return self.state is ApplicationState.DECIDED and self.outcome in GRANTED
 
 
 class EarlierCall(Base):
@@ -397,12 +408,12 @@ class Collaborator(Base):
     """Somebody on the applicant's side and what she or he may do with this application."""
 
     __tablename__ = "application_collaborator"
-    __table_args__ = (enum_check("part", domain.WriterPart), UniqueConstraint("application_id", "person_id"))
+    __table_args__ = (enum_check("part", WriterPart), UniqueConstraint("application_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True, info=points.OFFICE)
-    part: Mapped[domain.WriterPart]
+    part: Mapped[WriterPart]
     added_at: Mapped[datetime]
     added_by: Mapped[str] = mapped_column(info=holds.ACTOR_NAME)
 
@@ -516,7 +527,7 @@ class CompletionRequest(Base):
 
     __tablename__ = "completion_request"
     __table_args__ = (
-        enum_check("state", domain.CompletionState),
+        enum_check("state", CompletionState),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(state = 'answered') = (answered_at IS NOT NULL)", name="answered_when"),
         CheckConstraint("(answered_at IS NULL) = (answer_number IS NULL)", name="answered_by"),
@@ -528,7 +539,7 @@ class CompletionRequest(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     number: Mapped[int]
-    state: Mapped[domain.CompletionState] = mapped_column(default=domain.CompletionState.OPEN)
+    state: Mapped[CompletionState] = mapped_column(default=CompletionState.OPEN)
     due_on: Mapped[date]
     message = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
     message_words: Mapped[str] = mapped_column(
@@ -649,8 +660,8 @@ class Preparation(Base):
 
     __tablename__ = "preparation"
     __table_args__ = (
-        enum_check("position", domain.Stance),
-        enum_check("chosen_stance", domain.Stance),
+        enum_check("position", Stance),
+        enum_check("chosen_stance", Stance),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
         CheckConstraint(
@@ -676,7 +687,7 @@ class Preparation(Base):
     notes = RichTextAttribute(Notation.PASTED)  # what was said in the group's meeting
     notes_words: Mapped[str] = mapped_column("notes", default="", info=holds.typed("Anteckningar från beredningen"))
     notes_blocks: Mapped[dict[str, Any] | None] = blocks_column()
-    position: Mapped[domain.Stance | None]
+    position: Mapped[Stance | None]
     position_ore: Mapped[int | None] = mapped_column(BigInteger)
     position_text = RichTextAttribute(Notation.PASTED, shown_as_typed=True)
     position_text_words: Mapped[str] = mapped_column(
@@ -684,7 +695,7 @@ class Preparation(Base):
     )
     position_text_blocks: Mapped[dict[str, Any] | None] = blocks_column()
     position_at: Mapped[datetime | None]
-    chosen_stance: Mapped[domain.Stance | None]  # with position_years, what the position follows from
+    chosen_stance: Mapped[Stance | None]  # with position_years, what the position follows from
     closed_at: Mapped[datetime | None]
     version_id: Mapped[int] = mapped_column()
 
@@ -723,7 +734,7 @@ class Preparation(Base):
 
     @property
     def opinion_givers(self) -> list[str]:
-        return [opinion.given_by for opinion in self.opinions if opinion.state is domain.OpinionState.SENT]
+        return [opinion.given_by for opinion in self.opinions if opinion.state is OpinionState.SENT]
 
     @property
     def stance_counts(self) -> str:
@@ -749,7 +760,7 @@ class Preparation(Base):
         """The opinions to display; unanswered ones are included only while expected."""
         if self.expects_opinions:
             return self.opinions
-        return [row for row in self.opinions if row.state is not domain.OpinionState.OPEN]
+        return [row for row in self.opinions if row.state is not OpinionState.OPEN]
 
     @property
     def summary(self) -> str:
@@ -759,7 +770,7 @@ class Preparation(Base):
         return "lämnade utan begäran" if self.tally.answered else "inga skriftliga yttranden"
 
     @property
-    def proposed(self) -> tuple[domain.Stance | None, int | None]:
+    def proposed(self) -> tuple[Stance | None, int | None]:
         """The stance and öre that most sent opinions support, or (None, None)."""
         return opinions.propose_position(self._voices)
 
@@ -796,7 +807,7 @@ class Preparation(Base):
     @property
     def awaits_board(self) -> bool:
         """Whether it has ended with a position, on an application that the board has yet to decide."""
-        states = (domain.ApplicationState.READY_FOR_BOARD, domain.ApplicationState.ON_AGENDA)
+        states = (ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA)
         return self.position is not None and not self.open and self.application.state in states
 
     @property
@@ -829,7 +840,7 @@ class Preparation(Base):
         if not verbs:
             return ""
         changed_at = max(verbs)
-        sent = [row for row in self.opinions if row.state is domain.OpinionState.SENT]
+        sent = [row for row in self.opinions if row.state is OpinionState.SENT]
         early = [row.organisation for row in sent if row.was_given_before(changed_at)]
         return opinions.describe_early_opinions(early, clock.local_date(changed_at), verbs[changed_at])
 
@@ -846,13 +857,13 @@ class Preparation(Base):
     @property
     def is_in_progress(self) -> bool:
         """Whether the group is preparing the application. A withdrawal leaves a round ``open``, to be resumed."""
-        return self.open and self.application.state is domain.ApplicationState.IN_PREPARATION
+        return self.open and self.application.state is ApplicationState.IN_PREPARATION
 
     def awaits_group(self, today: date) -> bool:
         """Say whether the office can only wait: for outstanding opinions, or for the meeting."""
         if self.meeting_only:
             return self.position is None and (self.meets_on or today) > today
-        is_outstanding = any(row.state is domain.OpinionState.OPEN for row in self.opinions)
+        is_outstanding = any(row.state is OpinionState.OPEN for row in self.opinions)
         has_time = self.by_when is None or self.by_when > today
         return self.position is None and is_outstanding and has_time
 
@@ -862,8 +873,8 @@ class Opinion(Base):
 
     __tablename__ = "opinion"
     __table_args__ = (
-        enum_check("state", domain.OpinionState),
-        enum_check("stance", domain.Stance),
+        enum_check("state", OpinionState),
+        enum_check("stance", Stance),
         enum_check("received_via", opinions.Channel),
         Index(
             "uq_opinion_current",
@@ -885,8 +896,8 @@ class Opinion(Base):
     preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"))
     member_organisation_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
     position: Mapped[int]  # the order of the members
-    state: Mapped[domain.OpinionState] = mapped_column(default=domain.OpinionState.OPEN)
-    stance: Mapped[domain.Stance | None]
+    state: Mapped[OpinionState] = mapped_column(default=OpinionState.OPEN)
+    stance: Mapped[Stance | None]
     ore: Mapped[int | None] = mapped_column(BigInteger)
     text = RichTextAttribute(Notation.NONE, shown_as_typed=True)
     text_words: Mapped[str] = mapped_column("text", default="", info=holds.typed("Yttrande", personal=True))

@@ -1,6 +1,6 @@
 """Who may do what with applications: each permission is an OR of ANDs."""
 
-from app.funding.applications.domain import Access, WriterPart
+from app.funding.applications.domain.access import Access, WriterPart
 from app.kernel.core.actor import (
     Actor,
     Predicate,

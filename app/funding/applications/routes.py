@@ -15,7 +15,9 @@ from app.documents.kinds import DocumentKind
 from app.documents.word.marks import Mark
 from app.funding.applications import documents, models, notifications, queries
 from app.funding.applications.documents import build_filename
-from app.funding.applications.domain import Access, ApplicationState, WriterPart, call_form
+from app.funding.applications.domain import call_form
+from app.funding.applications.domain.access import Access, WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core import settings
 from app.kernel.core.actor import Permission
 from app.kernel.core.errors import NotFound

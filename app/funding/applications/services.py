@@ -13,14 +13,20 @@ from app.association.accounts import services as people
 from app.association.accounts.services import person_lookup
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.seats import SeatValues, add_seat
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.funding.applications import domain, queries
-from app.funding.applications.domain import PART_WORDS, ApplicationEvent, ApplicationFacts, WriterPart
+from app.funding.applications import queries
+from app.funding.applications.domain.access import PART_WORDS, WriterPart
+from app.funding.applications.domain.states import (
+    APPLICATION_MACHINE,
+    COMPLETION_MACHINE,
+    ApplicationEvent,
+    ApplicationFacts,
+)
 from app.funding.applications.models import Application, ApplicationFile, Collaborator
 from app.funding.applications.notifications import build_application_path
 from app.funding.applications.queries import get_case_id
@@ -37,8 +43,8 @@ if TYPE_CHECKING:
 
 
 record_audit = audit_log.Recorder("application")
-_transition = audit_log.Transitioner(domain.APPLICATION_MACHINE)
-advance_request = audit_log.Transitioner(domain.COMPLETION_MACHINE)
+_transition = audit_log.Transitioner(APPLICATION_MACHINE)
+advance_request = audit_log.Transitioner(COMPLETION_MACHINE)
 
 
 def advance_application(

@@ -13,7 +13,7 @@ from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
 from app.documents.word.validation import iter_texts
 from app.funding.applications.documents import Context, build_header, build_labelled_rows, build_table, number_cells
-from app.funding.applications.domain import ApplicationState, answer_diff, call_form, grant_changes
+from app.funding.applications.domain import answer_diff, call_form, grant_changes
 from app.funding.applications.domain.budget import (
     ASSOCIATION,
     TOGETHER,
@@ -24,6 +24,7 @@ from app.funding.applications.domain.budget import (
     read_budget,
 )
 from app.funding.applications.domain.form import BUDGET, Content, DisplayTable, Field, FieldType, Section
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application, CompletionRequest, Submission
 from app.funding.applying.domain import completions
 from app.funding.rulings import queries as ruling_queries

@@ -7,18 +7,19 @@ from sqlalchemy import ColumnElement, Select, exists, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.models import Seat
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import Case, Record
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import find_last_reminder_time
 from app.funding.agreements.queries.in_force import InForce, check_change_allowed, find_in_force_in_chain
-from app.funding.applications import domain as application_domain
 from app.funding.applications import models
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain import access, states
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.grant_changes import CHANGE_GRACE_PERIOD, Topic
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.funding.applications.queries import (
     HAS_LEFT,
@@ -37,16 +38,14 @@ from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, edit_conflicts
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes import queries as minutes
 
 
 def _select_written_by(actor: Actor) -> Select[Application]:
     """Select the applications that the actor may write or submit as a collaborator."""
-    is_writer = models.Collaborator.part.in_(
-        [application_domain.WriterPart.WRITE, application_domain.WriterPart.SUBMIT]
-    )
+    is_writer = models.Collaborator.part.in_([access.WriterPart.WRITE, access.WriterPart.SUBMIT])
     return (
         select(Application)
         .join(models.Collaborator, WORKS_ON)
@@ -58,7 +57,7 @@ def list_own_granted(session: Session, actor: Actor) -> Sequence[Application]:
     """List the actor's granted applications, except declined or long-ended ones."""
     earliest_end = clock.today() - CHANGE_GRACE_PERIOD
     query = _select_written_by(actor).where(
-        Application.outcome.in_(application_domain.GRANTED),
+        Application.outcome.in_(states.GRANTED),
         Application.declined_on.is_(None),
         or_(Application.ends_on.is_(None), Application.ends_on >= earliest_end),
     )
@@ -78,7 +77,7 @@ INVITATION_SUBJECT = "Du är inbjuden till en ansökan"
 
 def list_own_drafts(session: Session, actor: Actor) -> Sequence[Application]:
     """List the drafts that a person may write in, oldest first."""
-    query = _select_written_by(actor).where(Application.state == application_domain.ApplicationState.DRAFT)
+    query = _select_written_by(actor).where(Application.state == states.ApplicationState.DRAFT)
     return session.scalars(query.options(joinedload(Application.call)).order_by(Application.id)).all()
 
 
@@ -296,7 +295,7 @@ def map_withdrawn_cases(session: Session, case_numbers: Collection[str]) -> dict
 
 def list_open_completion_requests(session: Session) -> Sequence[models.CompletionRequest]:
     request = models.CompletionRequest
-    statement = select(request).filter_by(state=application_domain.CompletionState.OPEN).order_by(request.id)
+    statement = select(request).filter_by(state=states.CompletionState.OPEN).order_by(request.id)
     return session.scalars(statement.options(joinedload(request.application))).all()
 
 

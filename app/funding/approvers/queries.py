@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, aliased
 
 from app.association.accounts.domain import INTERVENTION_ACTIONS, INTERVENTION_OR_INVITE_ACTIONS
 from app.association.accounts.models import Person, User
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Association, Body, Seat
 from app.funding.approvers.domain import Approver, is_traceable, list_confirmers
 from app.funding.approvers.models import ApproverConfirmation

@@ -6,7 +6,7 @@ from itertools import groupby
 from sqlalchemy.orm import Session
 
 from app.documents.word import parse_prose
-from app.funding.agreements.domain import USUAL_TERMS
+from app.funding.agreements.domain.terms import USUAL_TERMS
 from app.funding.applications.documents import Context, build_header, number_cells
 from app.funding.applications.domain.call_form import FormPreset, TailoredForm, list_requested_attachments
 from app.funding.applications.domain.form import Answers, Content, Field, FieldType, Section

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
-from app.funding.applications.domain import ONGOING
+from app.funding.applications.domain.states import ONGOING
 from app.funding.applications.models import Application, Call, EarlierCall
 from app.funding.calls.models import SignUp
 from app.funding.figures.domain.secrecy import mask_names

@@ -35,19 +35,29 @@ from app.funding.rulings.models import ApplicationDecision, DecisionLetter, Gran
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
-from app.kernel.database import audit_log, exchange, text_search
+from app.kernel.database import audit_log, text_search
 from app.kernel.database.db import UTCDateTime
-from app.kernel.database.exchange import transfer
+from app.kernel.database.exchange import json_schema, transfer
+from app.kernel.database.exchange.formats import (
+    Borrowed,
+    FilePart,
+    Format,
+    InlineReference,
+    Json,
+    Omitted,
+    Reference,
+    ValidationContext,
+)
 from app.kernel.database.rich_text import is_storable
 from app.kernel.text import cleaning
 from app.kernel.text.json_files import JsonProblem
 from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX
 
-_TEXT: exchange.Json = {"type": "string"}
-_WORDS: exchange.Json = {"$ref": "#/$defs/words"}
-_ORE: exchange.Json = {"type": "integer", "minimum": 0}
-_OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
-_BLOCKS: exchange.Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
+_TEXT: Json = {"type": "string"}
+_WORDS: Json = {"$ref": "#/$defs/words"}
+_ORE: Json = {"type": "integer", "minimum": 0}
+_OWN: Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
+_BLOCKS: Json = {f"{BLOCKS_SUFFIX}$": {"type": "object"}}
 _BLOCKS_VERSION = 4
 _SHARES_VERSION = 4
 _CRITERIA_VERSION = 5
@@ -56,47 +66,48 @@ _SUMMONS_COLUMNS = dict.fromkeys(
         *("starts_at", "ends_at", "digital_link", "is_cancelled", "case_id"),
         *("calendar_uid", "calendar_sequence", "calendar_organiser", "is_summoned_elsewhere"),
     ),
-    exchange.Omitted("belongs to the group's summons, which stays in this installation"),
+    Omitted("belongs to the group's summons, which stays in this installation"),
 )
-_OWN_TASK = exchange.Omitted("a task of this office")
+_OWN_TASK = Omitted("a task of this office")
 _FILE_VERSION_BY_FORM = {1: 1, 2: 1, 3: 4}  # the first version of the file that knows a version of the form
 _WHOLE = {FieldType.WHOLE, FieldType.EURO}
 _MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
 
 
-def build_sections_schema() -> exchange.Json:
+def build_sections_schema() -> Json:
     """Build the JSON schema of the form sections, all of which are optional."""
     schemas = {section.key: _build_section_schema(section) for section in list_selectable_sections(LATEST_FORM)}
     # Only files with ``own_form``, which tells their version, have answers there.
     pattern_schemas = {f"^{MORE}$": schemas.pop(MORE)}
     day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
     pattern_schemas[f"^{CHANGE}$"] = _build_saved_section_schema(
-        exchange.object_schema({"starts_on": day, "ends_on": day, "reason": _TEXT}, ()) | {"patternProperties": _BLOCKS}
+        json_schema.object_schema({"starts_on": day, "ends_on": day, "reason": _TEXT}, ())
+        | {"patternProperties": _BLOCKS}
     )
     cells = {r"^ore_\d+_\d+$": _ORE, r"^text_\d+$": _TEXT}
     pattern_schemas[f"^{AMOUNTS}$"] = _build_saved_section_schema(
-        exchange.object_schema({}, ()) | {"patternProperties": cells}
+        json_schema.object_schema({}, ()) | {"patternProperties": cells}
     )
-    return exchange.object_schema(schemas, ()) | {"patternProperties": pattern_schemas}
+    return json_schema.object_schema(schemas, ()) | {"patternProperties": pattern_schemas}
 
 
-def _build_section_schema(section: Section) -> exchange.Json:
+def _build_section_schema(section: Section) -> Json:
     custom_questions = {"patternProperties": {f"^{OWN_NAME}$": _OWN, **_BLOCKS}}
     return _build_saved_section_schema(
         _build_budget_schema() if section.key == BUDGET else _build_fields_schema(section.fields) | custom_questions
     )
 
 
-def _build_saved_section_schema(content: exchange.Json) -> exchange.Json:
+def _build_saved_section_schema(content: Json) -> Json:
     fields = {"content": content, "saved_at": {"$ref": "#/$defs/moment"}, "saved_by": _TEXT}
-    return exchange.object_schema(fields, fields)
+    return json_schema.object_schema(fields, fields)
 
 
-def _build_fields_schema(fields: Iterable[Field]) -> exchange.Json:
-    return exchange.object_schema({field.name: _build_answer_schema(field) for field in fields}, ())
+def _build_fields_schema(fields: Iterable[Field]) -> Json:
+    return json_schema.object_schema({field.name: _build_answer_schema(field) for field in fields}, ())
 
 
-def _build_answer_schema(question: Field) -> exchange.Json:
+def _build_answer_schema(question: Field) -> Json:
     if question.sort is FieldType.ROWS:
         return {"type": "array", "items": _build_fields_schema(question.fields)}
     if question.sort in _MANY:
@@ -104,30 +115,30 @@ def _build_answer_schema(question: Field) -> exchange.Json:
     return {"type": ["integer" if question.sort in _WHOLE else "string", "null"]}
 
 
-def _build_budget_schema() -> exchange.Json:
+def _build_budget_schema() -> Json:
     amounts = {"type": "object", "additionalProperties": _ORE}
     cost = {"category": _TEXT, "text": _TEXT, "financier": _TEXT, "amounts": amounts}
     financing = {"financier": _TEXT, "form": _TEXT, "ore": _ORE}
     budget = {
         "periods": {"type": "array", "items": _WORDS},
-        "costs": {"type": "array", "items": exchange.object_schema(cost, cost)},
-        "financing": {"type": "array", "items": exchange.object_schema(financing, financing)},
+        "costs": {"type": "array", "items": json_schema.object_schema(cost, cost)},
+        "financing": {"type": "array", "items": json_schema.object_schema(financing, financing)},
         "applied": amounts,
     }
-    return exchange.object_schema(budget, budget)
+    return json_schema.object_schema(budget, budget)
 
 
-class _EarlierApplicationReference(exchange.Reference):
+class _EarlierApplicationReference(Reference):
     """A reference to the application that another continues, by case number."""
 
-    shape: exchange.Json = BODY.shape
+    shape: Json = BODY.shape
 
     def serialize(self, file: transfer.Exporter, row_id: Any) -> str:
         """Return the application's case number."""
         number = select(Case.number).join(models.Application).where(models.Application.id == row_id)
         return file.session.scalars(number).one()
 
-    def check_in_database(self, file: exchange.ValidationContext, reference: Any) -> str | None:
+    def check_in_database(self, file: ValidationContext, reference: Any) -> str | None:
         """Return an error message if the referenced application is not in this database."""
         application_id = file.session.scalar(_select_id_by_case_number(reference))
         return None if application_id else f"ansökan {reference} finns inte här. Läs in den först."
@@ -141,7 +152,7 @@ def _select_id_by_case_number(number: str) -> Any:
     return select(models.Application.id).join(Case).where(Case.number == number)
 
 
-class _RecordReference(exchange.InlineReference):
+class _RecordReference(InlineReference):
     """A reference to a record in the application's case, registered here without hooks."""
 
     def resolve(self, file: transfer.Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
@@ -156,7 +167,7 @@ class _RecordReference(exchange.InlineReference):
         return new_record.id
 
 
-_OMITTED_COLUMNS = {"moved_in": exchange.Omitted("a grant from before the move is no application, and has no file")}
+_OMITTED_COLUMNS = {"moved_in": Omitted("a grant from before the move is no application, and has no file")}
 
 
 def _store_reminder(session: Session, completion: models.CompletionRequest, sent_at: datetime) -> None:
@@ -174,19 +185,19 @@ def _store_reminder(session: Session, completion: models.CompletionRequest, sent
     )
 
 
-_REMINDED_AT = exchange.Borrowed(
+_REMINDED_AT = Borrowed(
     Table("completion_request", MetaData(), Column("reminded_at", UTCDateTime)).c.reminded_at,
     find_reminder_time,
     _store_reminder,
 )
 
 
-def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FilePart:
+def _build_child_part(model: Any, *order: str, **options: Any) -> FilePart:
     """Build a file part for rows that belong directly to the application."""
-    return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **options)
+    return FilePart(model=model, parent="application_id", order=order or ("id",), **options)
 
 
-APPLICATION = exchange.Format(
+APPLICATION = Format(
     name="klubba-application",
     noun="ansökan",
     title="Application",
@@ -198,17 +209,15 @@ APPLICATION = exchange.Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=exchange.FilePart(
+    root=FilePart(
         model=models.Application,
         omitted=_OMITTED_COLUMNS
-        | {"begun_by_user_id": exchange.Omitted("a login here")}
-        | dict.fromkeys(("has_unchecked_proposal", "has_unchecked_background"), exchange.Omitted("a task here")),
+        | {"begun_by_user_id": Omitted("a login here")}
+        | dict.fromkeys(("has_unchecked_proposal", "has_unchecked_background"), Omitted("a task here")),
     ),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
-        "recorded_decisions": exchange.FilePart(
-            model=RecordedDecision, parent="case_id", through="case_id", first=True
-        ),
+        "recorded_decisions": FilePart(model=RecordedDecision, parent="case_id", through="case_id", first=True),
         "sections": _build_child_part(models.ApplicationSection, keyed="key", shape=build_sections_schema),
         "applied_years": _build_child_part(models.AppliedYear, "year"),
         "places": _build_child_part(models.ApplicationPlace, "municipality"),
@@ -220,7 +229,7 @@ APPLICATION = exchange.Format(
             models.CompletionRequest,
             "number",
             borrowed={"reminded_at": _REMINDED_AT},
-            parts={"points": exchange.FilePart(model=models.CompletionPoint, parent="request_id", order=("position",))},
+            parts={"points": FilePart(model=models.CompletionPoint, parent="request_id", order=("position",))},
         ),
         "questions": _build_child_part(Question),
         "preparations": _build_child_part(
@@ -228,15 +237,13 @@ APPLICATION = exchange.Format(
             "number",
             omitted=dict.fromkeys(("is_due_day_untold", "awaits_summons", "has_lost_meeting"), _OWN_TASK),
             parts={
-                "opinions": exchange.FilePart(
+                "opinions": FilePart(
                     model=models.Opinion,
                     parent="preparation_id",
                     order=("position", "id"),
                     omitted={"awaits_receipt": _OWN_TASK},
                 ),
-                "position_years": exchange.FilePart(
-                    model=models.PositionYear, parent="preparation_id", order=("year",)
-                ),
+                "position_years": FilePart(model=models.PositionYear, parent="preparation_id", order=("year",)),
             },
         ),
         "decisions": _build_child_part(
@@ -245,13 +252,11 @@ APPLICATION = exchange.Format(
             "stage",
             "id",
             omitted=_OMITTED_COLUMNS
-            | {"declined_on": exchange.Omitted("history of this association's ledger")}
-            | dict.fromkeys(
-                ("organisation", "starts_on", "applied"), exchange.Omitted("the application has taken them over")
-            ),
+            | {"declined_on": Omitted("history of this association's ledger")}
+            | dict.fromkeys(("organisation", "starts_on", "applied"), Omitted("the application has taken them over")),
             parts={
-                "lines": exchange.FilePart(model=GrantLine, parent="decision_id", order=("year", "position")),
-                "letters": exchange.FilePart(model=DecisionLetter, parent="decision_id"),
+                "lines": FilePart(model=GrantLine, parent="decision_id", order=("year", "position")),
+                "letters": FilePart(model=DecisionLetter, parent="decision_id"),
             },
         ),
         "agreements": _build_child_part(
@@ -260,22 +265,22 @@ APPLICATION = exchange.Format(
             omitted=_OMITTED_COLUMNS
             | dict.fromkeys(
                 ("confirmed_amounts", "payments_chosen", "reports_chosen", "signatory_chosen"),
-                exchange.Omitted("this office's answer about a draft"),
+                Omitted("this office's answer about a draft"),
             ),
             parts={
-                "reports": exchange.FilePart(model=AgreementReport, parent="agreement_id", order=("due_on",)),
-                "payments": exchange.FilePart(model=AgreementPayment, parent="agreement_id", order=("due_on", "id")),
+                "reports": FilePart(model=AgreementReport, parent="agreement_id", order=("due_on",)),
+                "payments": FilePart(model=AgreementPayment, parent="agreement_id", order=("due_on", "id")),
             },
         ),
     },
     links={
         models.Application: _EarlierApplicationReference(),
         Body: BODY,
-        models.Call: exchange.InlineReference(exchange.FilePart(model=models.Call), same=("title", "opens_on")),
+        models.Call: InlineReference(FilePart(model=models.Call), same=("title", "opens_on")),
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
-        models.GroupMeeting: exchange.InlineReference(
-            exchange.FilePart(model=models.GroupMeeting, omitted=_SUMMONS_COLUMNS), same=("body_id", "held_on")
+        models.GroupMeeting: InlineReference(
+            FilePart(model=models.GroupMeeting, omitted=_SUMMONS_COLUMNS), same=("body_id", "held_on")
         ),
         MemberOrganisation: MEMBER,
         Person: SOMEBODY,
@@ -387,7 +392,7 @@ def import_application(session: Session, *, actor: Actor | None, content: bytes 
     return application
 
 
-def _check_case_number_free(session: Session, document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_case_number_free(session: Session, document: Json) -> Iterator[JsonProblem]:
     """Report an application whose case is here already."""
     case = document["application"]["case"]
     if case and register_queries.find_case(session, case["number"]) is not None:
@@ -411,14 +416,14 @@ def _find_blocks(value: Any, path: str = "$") -> Iterator[tuple[str, str, Any]]:
                 yield from _find_blocks(inner, f"{path}.{name}")
 
 
-def _check_blocks(document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_blocks(document: Json) -> Iterator[JsonProblem]:
     """Report blocks that cannot be printed, or that differ from their words."""
     for path, words, stored in _find_blocks(document):
         if not is_storable(stored, words):
             yield JsonProblem(path, "väntade samma text som i fältet utan _blocks, så som Klubba skriver den.")
 
 
-def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_forms(document: Json) -> Iterator[JsonProblem]:
     """Report an unknown form version, and custom forms that cannot be read."""
     version = document["application"]["form_version"]
     if version not in FORMS:
@@ -435,7 +440,7 @@ def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
             yield JsonProblem(f"{path}.own_form", "väntade ett formulär som Klubba har skrivit.")
 
 
-def _check_summary_matches_answers(document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_summary_matches_answers(document: Json) -> Iterator[JsonProblem]:
     """Report amounts and kommuner that disagree with the answers they are derived from."""
     answers = {key: section["content"] for key, section in document["sections"].items()}
     budget = read_budget(answers.get("budget"))

@@ -10,7 +10,7 @@ from typing import Any
 from xlsxwriter import Workbook
 from xlsxwriter.worksheet import Worksheet
 
-from app.association.organisation.domain import Letterhead, build_letterhead
+from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.documents.word import parse_prose
 from app.documents.word.charts import MAX_LABEL_CHARS
 from app.funding.figures.domain.exhibits import (

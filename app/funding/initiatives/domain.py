@@ -6,7 +6,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.swedish import format_day

@@ -6,8 +6,8 @@ import wtforms
 from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.funding.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.funding.applications.domain.form import FOLLOW_UP_METHODS
+from app.funding.applications.domain.states import DIRECTION_WORDS, InitiativeDirection
 from app.funding.initiatives.domain import OwnAnswers, OwnDescription
 from app.kernel.core import clock
 from app.kernel.database import db

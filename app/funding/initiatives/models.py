@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.organisation.models import Body
 from app.association.register.models import Case
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.kernel.core.errors import NotFound

@@ -7,7 +7,7 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
-from app.association.register.domain import DecisionCited
+from app.association.register.domain.matters import DecisionCited
 from app.association.register.services.hooks import decisions_published
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
@@ -28,7 +28,7 @@ from app.funding.ledger.queries import (
 )
 from app.funding.payments.queries import debts
 from app.funding.payments.routes import build_money_overview
-from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.schedules import get_schedule
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock

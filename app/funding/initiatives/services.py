@@ -12,19 +12,19 @@ from app.association.organisation import queries as organisation
 from app.association.register.services import cases as register_cases
 from app.funding.agreements import exchange as agreement_exchange
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements.domain import SignedAgreement
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.agreements.queries.drafts import check_not_below_paid
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import GRANTED, INHERITING, InitiativeDirection
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import GRANTED, INHERITING, InitiativeDirection
 from app.funding.initiatives import domain, queries
 from app.funding.initiatives.domain import InitiativeEvent, InitiativeFacts, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.funding.ledger.queries import build_initiative_activity, sum_granted
 from app.funding.payments.queries import debts, list_payments
-from app.funding.reports import queries as report_queries
+from app.funding.reports.queries import schedules
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -249,7 +249,7 @@ def can_be_described(session: Session, initiative: Initiative) -> bool:
     """
     came_as_file = initiative.application is not None and initiative.application.is_received_file
     lacks_form = came_as_file or is_only_registered(session, initiative)
-    return lacks_form and not report_queries.has_begun_reporting(session, initiative)
+    return lacks_form and not schedules.has_begun_reporting(session, initiative)
 
 
 def is_only_registered(session: Session, initiative: Initiative) -> bool:
@@ -335,7 +335,7 @@ def describe_own_project(
         raise NotFound
     if description.ends_on < description.starts_on:
         raise DomainError("initiative.period", field="ends_on")
-    schedule = report_queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     for name in ("direction", "starts_on", "first_report_year") if schedule.rows else ():
         if getattr(description, name) != getattr(initiative, name):
             raise DomainError("initiative.reported", field=name)
@@ -418,7 +418,7 @@ def list_ending_warnings(session: Session, initiative: Initiative) -> list[str]:
         for payment in list_payments(session, initiative)
         if payment.request and payment.listed and not (payment.paid_on or payment.struck_on)
     ]
-    schedule = report_queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     if reported_to := max((schedule.rows[number].ends_on for number in schedule.accepted), default=None):
         warnings.append(
             f"Godkända rapporter gäller tiden till och med {reported_to}. Anger du en tidigare sista dag "

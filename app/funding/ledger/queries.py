@@ -29,7 +29,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Case
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
@@ -51,7 +51,7 @@ from app.funding.payments.models import (
     Waiver,
 )
 from app.funding.reports.models import CorrectedYear, DisallowedCost, ProgressReport, ReportVersion
-from app.funding.rulings.domain import GRANTING
+from app.funding.rulings.domain.ruling import GRANTING
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.funding.rulings.queries import CARRYING_RECORD
 from app.kernel.core import clock

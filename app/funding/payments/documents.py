@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import build_letterhead
+from app.association.organisation.domain.letterhead import build_letterhead
 from app.documents.word import parse_prose
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives.queries import grants as grant_queries

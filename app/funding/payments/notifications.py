@@ -11,7 +11,7 @@ from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.payments import queries
 from app.funding.payments.domain import NEXT_STEP, STEP_WORDS, RequestState
 from app.funding.payments.models import Payment, PaymentRequest, RepaymentClaim
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import access
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail.templates import Email, render_email
@@ -30,7 +30,7 @@ def _build_account_path(initiative: Initiative) -> str:
 def _list_payees(session: Session, request: PaymentRequest) -> list[tuple[str, str]]:
     """List the owner's contacts, and a former owner's if the request is to be paid to it."""
     former = [(person.name, person.email) for person in queries.list_former_payees(session, request)]
-    return [*reports.list_initiative_recipients(session, request.initiative), *former]
+    return [*access.list_initiative_recipients(session, request.initiative), *former]
 
 
 def queue_to_payees(session: Session, request: PaymentRequest, email: Email) -> None:
@@ -68,7 +68,7 @@ def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date)
     email = render_email(
         "funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim, calculation=()
     )
-    return ReminderEmail(reports.list_initiative_recipients(session, claim.initiative), email)
+    return ReminderEmail(access.list_initiative_recipients(session, claim.initiative), email)
 
 
 def _build_change_reminder(session: Session, request: PaymentRequest, _today: date) -> ReminderEmail:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments.domain import APPROVE_REQUEST
 from app.funding.payments.models import LineChange, Payment, RepaymentClaim, VoidableEntry, Waiver

@@ -14,15 +14,14 @@ from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.domain import clean_filename_part
 from app.documents.word import parse_prose
 from app.documents.word.vocabulary import BLOCK_KEYS
-from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, build_labelled_rows
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.calls import CriteriaStatus
 from app.funding.applications.domain.grant_changes import CHANGE, describe_applied_amount
 from app.funding.applications.domain.group_amounts import express_position
 from app.funding.applications.domain.sentences import format_years
+from app.funding.applications.domain.states import OFFICE_WORDS, STANCE_WORDS, ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.summary_line import describe_in_sentences
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.preparation import queries
@@ -47,9 +46,10 @@ from app.funding.rulings.documents import (
     format_period_in_words,
     get_office_signatory,
 )
-from app.funding.rulings.domain import Ruling, build_clauses, describe_application, summarize_ruling
+from app.funding.rulings.domain.clauses import build_clauses, describe_application, summarize_ruling
 from app.funding.rulings.domain.frame import FrameImpact, FrameYear, tabulate_frame
 from app.funding.rulings.domain.positions import Position
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries.agenda import find_difference, find_placement
 from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import load_history
@@ -180,7 +180,7 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
     for round_ in latest:
         name = " ".join(round_.application.name.split())
         if round_.application.state in _ENDINGS:
-            rows.append([name, domain.OFFICE_WORDS[round_.application.state], "–", "–"])
+            rows.append([name, OFFICE_WORDS[round_.application.state], "–", "–"])
             continue
         applied_total += round_.seen_ore
         is_whole = round_.position is Stance.GRANT
@@ -190,7 +190,7 @@ def _build_report_sums(session: Session, rounds: Sequence[Preparation]) -> list[
             years = applied[round_.id]
             share = express_position(round_.position, round_.position_ore, years, divisible=True)
             by_year.update(share.years or round_.share.years)
-        stance = domain.STANCE_WORDS[round_.position] if round_.position else "Har inte tagit ställning"
+        stance = STANCE_WORDS[round_.position] if round_.position else "Har inte tagit ställning"
         proposed = "–" if round_.position in {None, Stance.REFER_BACK} else money.format_kronor(ore)
         rows.append([name, stance, money.format_kronor(round_.seen_ore), proposed])
     rows.append(["Summa", "", money.format_kronor(applied_total), money.format_kronor(total)])
@@ -473,7 +473,7 @@ def get_opinion_label(opinion: Opinion) -> str:
     """Return an opinion's label: "Tillstyrker", "Jäv", "Inte lämnat"."""
     if opinion.state is OpinionState.OPEN:
         return "Inte lämnat"
-    return domain.STANCE_WORDS[opinion.stance] if opinion.stance else OPINION_WORDS[opinion.state]
+    return STANCE_WORDS[opinion.stance] if opinion.stance else OPINION_WORDS[opinion.state]
 
 
 def _format_reasons(opinion: Opinion) -> str:

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_person_entity, get_sender_name
 from app.association.organisation.queries.departures import may_email
-from app.funding.applications.domain import STANCE_WORDS
+from app.funding.applications.domain.states import STANCE_WORDS
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applications.notifications import Recipient
 from app.funding.preparation import queries

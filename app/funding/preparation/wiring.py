@@ -9,7 +9,7 @@ from app.association.personal_links.services import link_kinds
 from app.association.register.services import hooks as register_hooks
 from app.association.saved_mail.services import follow_ups
 from app.documents.screening.queries import outgoing_files
-from app.funding.applications.domain import STANCE_WORDS
+from app.funding.applications.domain.states import STANCE_WORDS
 from app.funding.preparation import domain, notifications
 from app.funding.preparation.queries import select_attached_file_ids
 from app.funding.preparation.queries import summonses as summons_queries

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from app.association.organisation.domain import Letterhead, build_letterhead
+from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.documents.word import parse_prose
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
@@ -17,7 +17,8 @@ from app.funding.ledger.domain import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
 from app.funding.reports.domain.sheet import Sheet, list_report_warnings, sum_unused
-from app.funding.reports.queries import InitiativeYear, Schedule, Situation
+from app.funding.reports.queries.results import InitiativeYear, Situation
+from app.funding.reports.queries.schedules import Schedule
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.text.json_notation import unique_slugs

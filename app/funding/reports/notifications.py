@@ -14,10 +14,10 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import get_stopped_keys
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
-from app.funding.reports import queries
 from app.funding.reports.domain import Period
 from app.funding.reports.models import ProgressReport, ReportVersion
-from app.funding.reports.queries import Schedule
+from app.funding.reports.queries import access
+from app.funding.reports.queries.schedules import Schedule, list_unfinished_schedules
 from app.kernel.mail.templates import Email, render_email
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ def build_report_path(initiative: Initiative, number: int) -> str:
 
 
 def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> None:
-    people = queries.list_initiative_recipients(session, initiative)
+    people = access.list_initiative_recipients(session, initiative)
     queue_reminder_email(session, ReminderEmail(people, email), initiative)
 
 
@@ -62,7 +62,7 @@ _TIME_TO_CORRECT = timedelta(days=7)  # from sending back to reminding
 
 def list_awaited(session: Session, today: date, schedules: Sequence[Schedule] | None = None) -> list[Awaited]:
     """Return the reports to remind about, of these schedules or of all."""
-    schedules = queries.list_unfinished_schedules(session) if schedules is None else schedules
+    schedules = list_unfinished_schedules(session) if schedules is None else schedules
     return list(iter_awaited(session, schedules, today, get_stopped_keys(session) if schedules else ()))
 
 
@@ -77,7 +77,7 @@ def iter_awaited(
     charter = settings_queries.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
     behind = [schedule for schedule in schedules if schedule.owed and not schedule.initiative.is_own]
-    map_recipients = cache(partial(queries.list_recipients, session, [schedule.initiative for schedule in behind]))
+    map_recipients = cache(partial(access.list_recipients, session, [schedule.initiative for schedule in behind]))
     for schedule in behind:
         owed = [period for period in schedule.periods if period.owed]
         for index, period in enumerate(owed):

@@ -4,7 +4,8 @@ from flask import Flask
 
 from app.association.outgoing.services import named_only
 from app.association.reminders.services import awaited
-from app.funding.reports import domain, notifications, queries, routes
+from app.funding.reports import domain, notifications, routes
+from app.funding.reports.queries import access
 from app.funding.reports.routes import follow_up_group, panels, results
 from app.funding.reports.services.offers import offer_situation
 from app.kernel.core import errors
@@ -18,6 +19,6 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(results.pages)
     app.register_blueprint(follow_up_group.pages)
     awaited.subscribe(notifications.list_awaited)
-    named_only.subscribe(queries.list_named_only)
+    named_only.subscribe(access.list_named_only)
     annex_offers.subscribe(offer_situation)
     tasks.subscribe(panels.list_report_tasks)

@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import strip_abbreviation
+from app.association.organisation.domain.bodies import strip_abbreviation
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.wording import states_reasons
@@ -15,21 +15,15 @@ from app.documents.word import parse_prose
 from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, build_header, find_contact
-from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.form import DisplayTable
 from app.funding.applications.domain.grant_changes import format_table_markup
 from app.funding.applications.domain.sentences import format_years, stress_amount
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_addressee
 from app.funding.rulings import models, queries
-from app.funding.rulings.domain import (
-    BOARD_INITIATED_SENTENCE,
-    GRANTING,
-    OUTCOME_SENTENCES,
-    OUTCOMES,
-    Ruling,
-    iter_change_clauses,
-)
+from app.funding.rulings.domain.clauses import BOARD_INITIATED_SENTENCE, OUTCOME_SENTENCES, iter_change_clauses
+from app.funding.rulings.domain.ruling import GRANTING, OUTCOMES, Ruling
 from app.funding.rulings.queries.cases import list_earlier_entries, list_own_clauses
 from app.kernel.core import clock, money
 from app.kernel.core.actor import Role

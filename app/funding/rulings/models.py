@@ -19,9 +19,9 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
 from app.decisions.matters.models import SignedRuling
 from app.decisions.public_minutes.models import is_shown
 from app.documents.files.models import FileVersion
-from app.funding.applications import domain
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
-from app.funding.rulings.domain import Stage
+from app.funding.rulings.domain.ruling import Stage
 from app.kernel.database import holds, secrecy
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
@@ -58,7 +58,7 @@ class ApplicationDecision(Base):
     __tablename__ = "application_decision"
     __table_args__ = (
         enum_check("stage", Stage),
-        enum_check("kind", domain.DecisionKind),
+        enum_check("kind", DecisionKind),
         Index(
             "uq_application_decision_current",
             "application_id",
@@ -76,7 +76,7 @@ class ApplicationDecision(Base):
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
     round: Mapped[int]
     stage: Mapped[Stage]
-    kind: Mapped[domain.DecisionKind]
+    kind: Mapped[DecisionKind]
     # one a line
     conditions: Mapped[str] = mapped_column(
         default="",

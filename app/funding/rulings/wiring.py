@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.association.register.services.hooks import funding_cases, undecided_funding_cases
 from app.decisions.extracts.queries import applicant_letters
-from app.funding.rulings import domain
+from app.funding.rulings.domain import clauses, error_messages
 from app.funding.rulings.domain import frame as frame_rules
 from app.funding.rulings.queries import extracts
 from app.funding.rulings.queries.cases import list_funding_cases, list_undecided_cases
@@ -16,9 +16,9 @@ from app.meetings.agenda.services.items.agenda import case_returned
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     errors.register_messages(frame_rules.SENTENCES)
-    app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling, tabulate_frame=frame_rules.tabulate_frame)
+    app.jinja_env.globals.update(ruling_in_short=clauses.summarize_ruling, tabulate_frame=frame_rules.tabulate_frame)
     applicant_letters.provide(extracts.list_decision_letters)
     funding_cases.provide(list_funding_cases)
     undecided_funding_cases.provide(list_undecided_cases)

@@ -10,10 +10,10 @@ from sqlalchemy import Column, Table, select, tuple_
 from sqlalchemy.orm import Session, selectinload
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Association
 from app.association.organisation.queries import settings as settings_queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.imports.existing_data.domain.drafts import MoveState
 from app.imports.existing_data.domain.rows import Context

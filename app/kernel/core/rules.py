@@ -45,7 +45,7 @@ ASSOCIATION: tuple[Rule, ...] = (
         "region.",
         "lag (2003:1210) 3 §",
         (W,),
-        "association.organisation.domain",
+        "association.organisation.domain.seats",
     ),
     Rule(
         "F9",
@@ -53,7 +53,7 @@ ASSOCIATION: tuple[Rule, ...] = (
         "ingen person företräder två medlemmar.",
         "lag (2003:1210) 10 §; att ingen företräder två medlemmar är praxis",
         (W,),
-        "association.organisation.domain",
+        "association.organisation.domain.seats",
     ),
     Rule(
         "F10",
@@ -77,7 +77,7 @@ ASSOCIATION: tuple[Rule, ...] = (
         "ledamot för resten av mandattiden. En annan medlems ersättare kan inte inträda.",
         "lag (2003:1210) 15 §",
         (E,),
-        "association.organisation.domain",
+        "association.organisation.domain.seat_takeover",
     ),
     Rule(
         "F28",
@@ -85,7 +85,7 @@ ASSOCIATION: tuple[Rule, ...] = (
         "Förbundets medlemmar får det inte.",
         "lag (2003:1210) 28 §, kommunallagen 13 kap.",
         (S,),
-        "association.organisation.domain",
+        "association.organisation.domain.charter",
     ),
 )
 
@@ -96,7 +96,7 @@ ATTENDANCE: tuple[Rule, ...] = (
         "skickad kallelse är låst, en ny är en ny version som visar vad som har ändrats.",
         "arbetsordningen",
         (W,),
-        "meetings.agenda.domain",
+        "meetings.agenda.domain.summons",
     ),
     Rule(
         "F13/K11",
@@ -105,7 +105,7 @@ ATTENDANCE: tuple[Rule, ...] = (
         "information, ajournering eller bordläggning.",
         "kommunallagen 6 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),
-        "meetings.minutes.domain",
+        "association.organisation.domain.quorum",
     ),
     Rule(
         "F16",
@@ -115,14 +115,14 @@ ATTENDANCE: tuple[Rule, ...] = (
         "i en enda mening när alla deltar på distans.",
         "lag (2003:1210) 19 a §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.attendance",
     ),
     Rule(
         "K10",
         "Adjungerade och gäster tjänstgör aldrig. Närvaro kan gälla vissa paragrafer eller del av en paragraf.",
         "arbetsordningen; jämför kommunallagen 6 kap. 26 §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.attendance",
     ),
     Rule(
         "SUB",
@@ -130,7 +130,7 @@ ATTENDANCE: tuple[Rule, ...] = (
         "lämnat sammanträdet av annat skäl än jäv och tjänstgör igen påpekas.",
         "arbetsordningen",
         (W,),
-        "meetings.minutes.domain",
+        "association.organisation.domain.substitute_order",
     ),
     Rule(
         "K12",
@@ -138,7 +138,7 @@ ATTENDANCE: tuple[Rule, ...] = (
         "Den som prövas och inte är jävig behåller sin plats. Båda skrivs ut i protokollet.",
         "kommunallagen 6 kap. 28 och 30 §§, genom lag (2003:1210) 19 §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.attendance",
     ),
     Rule(
         "K13",
@@ -153,7 +153,7 @@ ATTENDANCE: tuple[Rule, ...] = (
         "Jäv minskar antalet närvarande. Kravet på beslutsförhet sänks inte av det.",
         "kommunallagen 6 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.attendance",
     ),
 )
 
@@ -163,7 +163,7 @@ DECISIONS: tuple[Rule, ...] = (
         "Vid lika röstetal avgör ordförandens utslagsröst. I val och ärenden om anställning avgör lotten i stället.",
         "kommunallagen 6 kap. 33 § och 5 kap. 56 §, genom lag (2003:1210) 19 §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.voting",
     ),
     Rule(
         "F15",
@@ -171,7 +171,7 @@ DECISIONS: tuple[Rule, ...] = (
         "bara där förbundsordningen säger det.",
         "kommunallagen 5 kap. 55 § och 6 kap. 33 §, lag (2003:1210) 9 och 19 §§, förbundsordningen",
         (S,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.voting",
     ),
     Rule(
         "OPEN",
@@ -179,7 +179,7 @@ DECISIONS: tuple[Rule, ...] = (
         "påpekas, men kan antecknas.",
         "kommunallagen 5 kap. 54 § och 6 kap. 33 §, genom lag (2003:1210) 19 §",
         (W,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.voting",
     ),
     Rule(
         "K1",
@@ -187,7 +187,7 @@ DECISIONS: tuple[Rule, ...] = (
         "Ordföranden kan inte avstå när röstetalet är lika.",
         "kommunallagen 4 kap. 25 §, genom lag (2003:1210) 19 §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.voting",
     ),
     Rule(
         "K2",
@@ -195,14 +195,14 @@ DECISIONS: tuple[Rule, ...] = (
         "skriftlig motivering kan lämnas fram till justeringen.",
         "kommunallagen 4 kap. 27 §, genom lag (2003:1210) 19 §",
         (E,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.voting.reservations",
     ),
     Rule(
         "K3",
         "Yrkanden som inte återtagits, i vilken ordning frågan ställdes och utfallet står i protokollet.",
         "kommunallagen 5 kap. 67 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (N,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.voting",
     ),
     Rule(
         "F17/K16",
@@ -232,7 +232,7 @@ MINUTES: tuple[Rule, ...] = (
         "Protokollet kan inte låsas förrän varje beslutsparagraf har ett beslut. Det som saknas visas som en lista.",
         "kommunallagen 5 kap. 67 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (E, W),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.locking",
     ),
     Rule(
         "NUM",
@@ -257,7 +257,7 @@ MINUTES: tuple[Rule, ...] = (
         "försenat efter dag fjorton.",
         "kommunallagen 5 kap. 69 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (W,),
-        "meetings.minutes.domain",
+        "meetings.minutes.domain.locking",
     ),
     Rule(
         "UNL",

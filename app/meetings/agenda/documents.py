@@ -8,16 +8,18 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind, build_letterhead, format_genitive, format_mid_sentence
+from app.association.organisation.domain.bodies import BodyKind, format_genitive, format_mid_sentence
+from app.association.organisation.domain.letterhead import build_letterhead
 from app.association.organisation.domain.offices import covers
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
-from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.agenda.domain.items import agenda
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.domain.meeting.change_notices import Audience
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons import revision_text
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow

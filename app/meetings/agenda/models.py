@@ -8,9 +8,9 @@ from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import FOLLOWS_RECORD, Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.documents.secrecy.models import spares_published
@@ -22,12 +22,15 @@ from app.kernel.database.db import Base, OccasionType, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.rich.notation import Notation
-from app.meetings.agenda.domain import UNSENT, Hours, InviteeOffice, InviteePart, MeetingState, ReplyAnswer, SummonsKind
 from app.meetings.agenda.domain.annexes.annex_mentions import Wording
 from app.meetings.agenda.domain.annexes.annex_references import CitingText, Numbering, parse_references
 from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, WaitingReason, is_close
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Occasion
+from app.meetings.agenda.domain.meeting.hours import Hours
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause, describe_cause
+from app.meetings.agenda.domain.meeting.states import UNSENT, MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteeOffice, InviteePart, SummonsKind
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending, build_sending
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from icalendar import Event, vCalAddress, vText
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_genitive, format_mid_sentence
+from app.association.organisation.domain.bodies import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
 from app.kernel.core.settings import reads_mail_to
 from app.kernel.database.secrecy import Approval
@@ -16,8 +16,10 @@ from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templates import Email, OwnLines, format_body, render_email, render_text
 from app.kernel.text.calendars import read_events
-from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, format_day_with_weekday
 from app.meetings.agenda.domain.meeting.change_notices import Occasion, name_change
+from app.meetings.agenda.domain.meeting.hours import format_day_with_weekday
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import SUMMONS_WORDS, SummonsKind
 from app.meetings.agenda.models import Meeting, Reply, Summons
 from app.meetings.agenda.queries.meeting.meetings import Convenee
 from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion

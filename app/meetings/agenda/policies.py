@@ -3,8 +3,8 @@
 from typing import Any
 
 from app.kernel.core.actor import Actor, Role, has_meeting_seat, is_auditor, is_office, is_signed_in, permission
-from app.meetings.agenda.domain import is_agenda_shared
 from app.meetings.agenda.domain.items.agenda import ItemAccess
+from app.meetings.agenda.domain.meeting.states import is_agenda_shared
 from app.meetings.agenda.models import Meeting
 
 

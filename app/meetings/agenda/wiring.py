@@ -18,7 +18,8 @@ from app.documents.screening.queries import outgoing_files
 from app.documents.secret_text.queries.files import printed_marks
 from app.kernel.core import errors, todo
 from app.kernel.jobs import worker
-from app.meetings.agenda import domain, routes
+from app.meetings.agenda import routes
+from app.meetings.agenda.domain import error_messages
 from app.meetings.agenda.domain.items.reported_records import SENTENCES as REPORTED_SENTENCES
 from app.meetings.agenda.domain.summons.sent_elsewhere import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.queries.items.reported_records import map_notes
@@ -53,7 +54,7 @@ def init_app(app: Flask) -> None:
     duties.subscribe(handover.list_duties)
     open_work.subscribe(load_open_work)
     link_kinds.subscribe(returned_links.list_link_kinds)
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     errors.register_messages(OUTSIDE_SENTENCES)
     app.url_map.converters["day"] = routes.DayConverter
     app.register_blueprint(routes.pages)

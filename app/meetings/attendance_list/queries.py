@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.kernel.text.spreadsheets.table_writer import Row
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.attendance_list.domain import HEADER, iter_rows
 from app.meetings.corrections.queries import apply_first_page_corrections, list_meeting_corrections

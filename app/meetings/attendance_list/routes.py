@@ -3,7 +3,7 @@
 from flask import Blueprint, request
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import requires

@@ -3,7 +3,9 @@
 from collections.abc import Iterable
 from datetime import date, datetime
 
-from app.association.organisation.domain import Charter, Letterhead, build_letterhead, format_genitive
+from app.association.organisation.domain.bodies import format_genitive
+from app.association.organisation.domain.charter import Charter
+from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.documents.word import Properties, Value
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day

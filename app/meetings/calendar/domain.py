@@ -7,7 +7,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from itertools import pairwise
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.kernel.core.actor import has_meeting_seat, is_auditor, is_board, is_office, permission
 from app.kernel.core.days import is_day_off, is_holiday, working_day_on_or_before
 from app.kernel.text.swedish import format_day

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.organisation.models import Body
 from app.kernel.database import holds, points
 from app.kernel.database.db import Base, enum_check
-from app.meetings.agenda.domain import Hours, MeetingState
+from app.meetings.agenda.domain.meeting.hours import Hours
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar.domain import DutyKind, PlanState
 

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 from icalendar import Event
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.kernel.core import clock, days
-from app.meetings.agenda.domain import MeetingState, describe_state
+from app.meetings.agenda.domain.meeting.states import MeetingState, describe_state
 from app.meetings.agenda.services import build_calendar_event, build_resumed_event, name_association
 from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 

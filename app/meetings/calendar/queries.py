@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.domain import hash_token
 from app.association.accounts.models import User
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
 from app.kernel.core.hooks import QuestionHook
@@ -17,7 +17,7 @@ from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared_statements import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import UNSENT, MeetingState
+from app.meetings.agenda.domain.meeting.states import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar.domain import Duty, DutyKind, DutyOccurrence, build_duties
 from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting

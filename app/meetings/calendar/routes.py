@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.personal_links.queries import is_hash_returned

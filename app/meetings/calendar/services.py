@@ -25,7 +25,7 @@ from app.kernel.database import audit_log
 from app.kernel.text.swedish import capfirst
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import Hours
+from app.meetings.agenda.domain.meeting.hours import Hours
 from app.meetings.calendar import documents, queries
 from app.meetings.calendar.domain import (
     SEE_PLAN,

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.corrections.domain import FIRST_PAGE
 from app.meetings.corrections.domain.first_page import FirstPageChange, apply_change

@@ -10,7 +10,7 @@ from app.association.accounts import domain
 from app.association.accounts import queries as accounts
 from app.association.organisation.queries import list_members
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import CasePanel
+from app.association.register.domain.matters import CasePanel
 from app.documents.sealing import queries as sealing
 from app.documents.signed_papers.queries import describe_scans
 from app.documents.signed_papers.services import CheckedScan, compare_upload
@@ -26,9 +26,9 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.word_diff import diff_words
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import Panel
+from app.meetings.agenda.domain.meeting.panels import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
-from app.meetings.corrections import queries, services
+from app.meetings.corrections import queries
 from app.meetings.corrections.domain import (
     CORRECTOR_WORDS,
     FIRST_PAGE,
@@ -48,7 +48,7 @@ from app.meetings.corrections.forms import (
     read_correction_request,
 )
 from app.meetings.corrections.models import Correction, CorrectionProposal
-from app.meetings.corrections.services import notes, signers
+from app.meetings.corrections.services import drafts, notes, signatures, signers
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.forms.rulings import RulingFields
@@ -155,7 +155,7 @@ def review(day: date, number: int) -> ViewResponse:
     if form.validate_on_submit():
         with form.catch_domain_errors():
             correction_request = read_correction_request(form)
-            prepared = services.prepare_correction(
+            prepared = drafts.prepare_correction(
                 db.session(), actor=require_actor(), meeting=meeting, number=number, request=correction_request
             )
             sign_form = SignCorrectionForm(
@@ -179,7 +179,7 @@ def print_out(day: date, number: int) -> ViewResponse:
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
             wording = read_correction_request(form)
-            services.propose_on_paper(session, actor=require_actor(), meeting=meeting, number=number, request=wording)
+            signatures.propose_on_paper(session, actor=require_actor(), meeting=meeting, number=number, request=wording)
         if not form.summary_errors:
             return flash_and_redirect("Rättelsen är klar att skriva ut.", "correction.waiting", day=day, number=number)
     return _render_form_page(meeting, number, form)
@@ -197,7 +197,7 @@ def sign(day: date, number: int) -> ViewResponse:
             return flash_and_redirect(message, "correction.correction", day=day, number=row.number)
     if form.validate_on_submit() and (
         saved_correction := form.run_for_result(
-            services.sign_correction,
+            signatures.sign_correction,
             actor=require_actor(),
             meeting=meeting,
             number=number,
@@ -207,7 +207,7 @@ def sign(day: date, number: int) -> ViewResponse:
         )
     ):
         return _redirect_after_signing(day, number, saved_correction)
-    prepared = services.prepare_correction(
+    prepared = drafts.prepare_correction(
         db.session(), actor=require_actor(), meeting=meeting, number=number, request=read_correction_request(form)
     )
     form.sha256.data = prepared.sha256
@@ -236,7 +236,7 @@ def countersign(day: date, number: int) -> ViewResponse:
     meeting, form = _get_meeting_with_paragraph(day, number), CountersignForm()
     if form.validate_on_submit() and (
         signed := form.run_for_result(
-            services.countersign_correction,
+            signatures.countersign_correction,
             actor=require_actor(),
             meeting=meeting,
             number=number,
@@ -268,7 +268,7 @@ def register_paper(day: date, number: int) -> ViewResponse:
     if form.validate_on_submit():
         check = form.run_unlocked(compare_upload, form.file.data, request.form, locked=proposal.printout)
         if signed := form.run_for_result(
-            services.register_paper,
+            signatures.register_paper,
             actor=require_actor(),
             meeting=meeting,
             number=number,
@@ -311,7 +311,7 @@ def call_off(day: date, number: int) -> ViewResponse:
     meeting, form = _get_meeting_with_paragraph(day, number), CountersignForm(formdata=None)
     sha256 = request.form.get("sha256", "")
     if form.run_service(
-        services.call_off_correction, actor=require_actor(), meeting=meeting, number=number, sha256=sha256
+        signatures.call_off_correction, actor=require_actor(), meeting=meeting, number=number, sha256=sha256
     ):
         return flash_and_redirect("Rättelsen är avbruten. Beslutet gäller som förut.", "correction.index", day=day)
     return _render_waiting_page(meeting, number, form)
@@ -335,7 +335,7 @@ def _render_waiting_page(
     sign_form = form if isinstance(form, CountersignForm) else CountersignForm(formdata=None)
     paper_form = form if isinstance(form, PaperForm) else _build_paper_form(meeting, proposal, formdata=None)
     sign_form.sha256.data = paper_form.sha256.data = proposal.sha256
-    wording = services.read_proposal(proposal)
+    wording = drafts.read_proposal(proposal)
     return form.render(
         "meetings/corrections/waiting.html",
         meeting=meeting,
@@ -348,9 +348,9 @@ def _render_waiting_page(
         check=check,
         printed=sealing.find_export(session, proposal.printout_id, sealed=False) if proposal.printout_id else None,
         renamed=_list_renamed(meeting, proposal),
-        d=services.build_unsigned_context(session, meeting, number, wording),
+        d=drafts.build_unsigned_context(session, meeting, number, wording),
         difference=diff_words(proposal.was, proposal.should_be),
-        quorum_warning=services.warn_of_quorum(session, meeting, wording),
+        quorum_warning=drafts.warn_of_quorum(session, meeting, wording),
         titles=[signers.describe_signer(session, version, signature) for signature in proposal.signatures],
         awaited=describe_awaited(signers.list_awaited_roles(proposal)),
         may_sign=signers.find_awaited_role(session, actor, meeting, proposal) is not None,
@@ -361,7 +361,7 @@ def _render_waiting_page(
 
 def _list_renamed(meeting: Meeting, row: Correction | CorrectionProposal) -> list[tuple[int, str]]:
     may_rename = require_actor().may(domain.MANAGE_PEOPLE)
-    return services.list_renamed(db.session(), meeting.id, row.first_page) if may_rename else []
+    return drafts.list_renamed(db.session(), meeting.id, row.first_page) if may_rename else []
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -383,13 +383,13 @@ def _build_form[F: Form](form_class: type[F], meeting: Meeting, number: int, **f
     """Return a form, with the fields of the first page, or of the §'s ruling if that is in effect."""
     if number == FIRST_PAGE:
         members = [member.name for member in list_members(db.session(), meeting.held_on)]
-        page = FirstPageFields(services.load_first_page(db.session(), meeting.id), members)
+        page = FirstPageFields(drafts.load_first_page(db.session(), meeting.id), members)
         return form_class.with_fields(page.fields, data=page.data, **form_kwargs)
     paragraph = signers.get_attested_paragraph(db.session(), meeting, number)[0]
-    matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
+    matter, in_effect = drafts.find_ruling(db.session(), paragraph) or (None, None)
     if matter is None or in_effect is None or not matter.accepts_ruling:
         return form_class(**form_kwargs)
-    verdicts = services.list_correctable_verdicts(db.session(), paragraph, in_effect)
+    verdicts = drafts.list_correctable_verdicts(db.session(), paragraph, in_effect)
     fields = RulingFields(matter, meeting.held_on, in_effect, verdicts=verdicts)
     return form_class.with_fields(fields.fields, data=fields.data, **form_kwargs)
 
@@ -413,16 +413,16 @@ def _render_form_page(meeting: Meeting, number: int, form: CorrectionForm) -> Vi
         meeting=meeting,
         number=number,
         row=row,
-        has_ruling=services.find_ruling(db.session(), paragraph) is not None,
+        has_ruling=drafts.find_ruling(db.session(), paragraph) is not None,
         decision_first=version.data["beslut_forst"],
     )
 
 
 def _render_review_page(
-    meeting: Meeting, number: int, prepared: services.PreparedCorrection, form: SignCorrectionForm
+    meeting: Meeting, number: int, prepared: drafts.PreparedCorrection, form: SignCorrectionForm
 ) -> ViewResponse:
     session = db.session()
-    is_on_paper = services.is_signed_on_paper(session, prepared.version)
+    is_on_paper = signatures.is_signed_on_paper(session, prepared.version)
     return form.render(
         "meetings/corrections/review.html",
         meeting=meeting,
@@ -430,7 +430,7 @@ def _render_review_page(
         d=prepared.context,
         difference=diff_words(prepared.request.was, prepared.request.should_be),
         sha256=prepared.sha256,
-        quorum_warning=services.warn_of_quorum(session, meeting, prepared.request),
+        quorum_warning=drafts.warn_of_quorum(session, meeting, prepared.request),
         awaited=describe_awaited(prepared.needs),
         is_on_paper=is_on_paper,
         replaces=bool(

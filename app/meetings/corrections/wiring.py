@@ -8,12 +8,12 @@ from app.documents.files.services import list_corrections
 from app.documents.sealing.services import may_read_pdf
 from app.kernel.core import errors, todo
 from app.kernel.database.audit_chain import verifications
-from app.kernel.database.exchange import FilePart, Omitted
+from app.kernel.database.exchange.formats import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.items.waiting_matters import matter_names
-from app.meetings.corrections import domain, queries, routes, services
+from app.meetings.corrections import domain, queries, routes
 from app.meetings.corrections.models import Correction
-from app.meetings.corrections.services import notes
+from app.meetings.corrections.services import notes, registration
 from app.meetings.minutes.exchange import MEETING
 
 
@@ -26,7 +26,7 @@ def init_app(app: Flask) -> None:
     list_corrections.provide(queries.list_files_correcting)
     may_read_pdf.subscribe(routes.may_read_printout)
     todo.tasks.subscribe(routes.list_tasks)
-    verifications.subscribe(services.verify_corrections)
+    verifications.subscribe(registration.verify_corrections)
 
 
 def _register_export_part() -> None:

@@ -13,7 +13,7 @@ from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db, secrecy
 from app.kernel.database.prepared_statements import BoundStatement, Statement, prepared
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.legacy_minutes.domain import MARKED_AS_READ, NO_HEADING, SEE_FILE, WITHHELD, format_decision_lines
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph

@@ -8,7 +8,8 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register.domain import READ_REGISTER, CasePanel, DecisionCited
+from app.association.register.domain.matters import CasePanel, DecisionCited
+from app.association.register.domain.permissions import READ_REGISTER
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import NotFound
 from app.kernel.core.panels import PanelLink

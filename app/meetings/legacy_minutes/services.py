@@ -6,10 +6,10 @@ from itertools import count
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import domain
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import bodies
 from app.association.register import queries as register
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
@@ -84,7 +84,7 @@ def _create_minutes(session: Session, actor: Actor | None, body_id: int, facts: 
         session,
         actor=actor,
         number=next(case_number for case_number in case_numbers if register.find_case(session, case_number) is None),
-        heading=capfirst(f"{domain.format_genitive(body.name)} sammanträde {facts.held_on}"),
+        heading=capfirst(f"{bodies.format_genitive(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
     register_cases.close_case(session, actor=actor, case_id=case.id)

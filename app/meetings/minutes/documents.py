@@ -4,7 +4,8 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any, cast
 
-from app.association.organisation.domain import Letterhead, build_letterhead, format_genitive, format_mid_sentence
+from app.association.organisation.domain.bodies import format_genitive, format_mid_sentence
+from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.documents.kinds.layout import describe_person
 from app.documents.signed_papers.domain import Passage
 from app.documents.word import Value, parse_prose, parse_prose_lines

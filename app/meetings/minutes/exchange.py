@@ -25,12 +25,14 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
 from app.kernel.core.days import MeetingDate
 from app.kernel.database import audit_log, counters, secrecy
-from app.kernel.database.exchange import FilePart, Format, Json, Omitted, Parts, RowReference, transfer
+from app.kernel.database.exchange import transfer
+from app.kernel.database.exchange.formats import FilePart, Format, Json, Omitted, Parts, RowReference
 from app.kernel.database.rich_text import is_storable
 from app.kernel.text import json_notation
 from app.kernel.text.json_files import JsonProblem
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import AGENDA_OPEN, Hours, MeetingState
+from app.meetings.agenda.domain.meeting.hours import Hours
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.models import (
     AgendaItem,
     Annex,

@@ -31,8 +31,7 @@ from app.kernel.database.db import EMPTY_TEXT, Base, enum_check
 from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.rich.notation import Notation
-from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.items.agenda import is_close
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, is_close
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.minutes.domain import terms
 

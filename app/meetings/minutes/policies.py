@@ -13,7 +13,7 @@ from app.kernel.core.actor import (
     is_signed_in,
     permission,
 )
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.minutes.domain.terms import ATTESTED, ChangeKind
 from app.meetings.minutes.models import Attendance, MinutesVersion

@@ -15,10 +15,10 @@ from app.kernel.database import audit_chain
 from app.meetings.agenda.queries.items.earlier_items import paragraph_summary
 from app.meetings.agenda.services import previous_changed, workspace_panels
 from app.meetings.minutes import cli, routes, services
-from app.meetings.minutes.domain import SENTENCES
+from app.meetings.minutes.domain.error_messages import SENTENCES
 from app.meetings.minutes.domain.signatures.substitute_signers import SENTENCES as STAND_IN_SENTENCES
 from app.meetings.minutes.queries import draft_rows
-from app.meetings.minutes.routes import minutes_page, panels_and_tasks
+from app.meetings.minutes.routes import minutes_page, panels_and_tasks  # importing a module of routes adds its pages
 from app.meetings.minutes.routes.attendance import arrivals, roll_call
 from app.meetings.minutes.routes.decision import decision_list
 from app.meetings.minutes.routes.lifecycle import already_held, interrupted_meeting, progress_bar

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.documents.files.domain import COPIED_TYPES
 from app.documents.files.models import FileVersion, PdfCopy
 from app.kernel.core.state_machine import JobState
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons.personal_links import LINK_LIFETIME
 from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.packets.models import Packet

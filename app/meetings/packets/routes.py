@@ -18,7 +18,7 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, stream_stored
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import PaperPanel
+from app.meetings.agenda.domain.meeting.panels import PaperPanel
 from app.meetings.agenda.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries.summons.sent_papers import list_settled_items
 from app.meetings.packets import domain, queries, services

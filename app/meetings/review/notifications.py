@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import entry_links
-from app.association.organisation import domain
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain import bodies
 from app.association.organisation.queries.departures import may_email
 from app.association.organisation.queries.settings import get_charter
 from app.association.reminders.services import ReminderEmail
@@ -188,7 +188,7 @@ def _describe_minutes(version: MinutesVersion) -> str:
 
 
 def _describe_meeting(meeting: Meeting) -> str:
-    return f"sammanträdet den {ui.long_date(meeting.day)} ({domain.strip_abbreviation(meeting.body.name)})"
+    return f"sammanträdet den {ui.long_date(meeting.day)} ({bodies.strip_abbreviation(meeting.body.name)})"
 
 
 def _build_editor_url(meeting: Meeting) -> str:

@@ -12,7 +12,7 @@ from app.association.organisation.queries.departures import select_silenced_addr
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.prepared_statements import Statement, prepared
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED

@@ -7,7 +7,7 @@ from werkzeug.datastructures import MultiDict
 
 from app.association.accounts import queries as accounts
 from app.association.register import queries as register
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.database.erasure_log import ERASED_TEXT

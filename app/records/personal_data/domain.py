@@ -4,12 +4,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from app.association.organisation.domain import ROLE_WORDS
+from app.association.organisation.domain.bodies import ROLE_WORDS
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS
-from app.funding.applications import domain
-from app.funding.applications.domain import PART_WORDS, form
+from app.funding.applications.domain import form
+from app.funding.applications.domain.access import FORMER_WORDS, PART_WORDS
+from app.funding.applications.domain.states import STANCE_WORDS
 from app.kernel.core.actor import is_office, is_signed_in, permission
-from app.meetings.agenda.domain import ANSWER_WORDS
+from app.meetings.agenda.domain.summons.replies import ANSWER_WORDS
 from app.meetings.minutes.domain.terms import ABSENCE_WORDS, CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
 from app.meetings.minutes.domain.voting.ballots import CHOICE_WORDS
 
@@ -71,10 +72,10 @@ WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
     ("attestation", "method"): METHOD_WORDS,
     ("reply", "answer"): ANSWER_WORDS,
     ("vote", "choice"): CHOICE_WORDS,
-    ("application_collaborator", "part"): PART_WORDS | domain.FORMER_WORDS,
+    ("application_collaborator", "part"): PART_WORDS | FORMER_WORDS,
     ("per_capsulam_answer", "form"): FORM_WORDS,
     ("per_capsulam_answer", "matter"): MATTER_WORDS,
-    ("opinion", "stance"): domain.STANCE_WORDS,
+    ("opinion", "stance"): STANCE_WORDS,
     CONTACT: form.CONTACT_ROLES,
 }
 _MEETING = ("meeting",)

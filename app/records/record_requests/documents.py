@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import build_letterhead
+from app.association.organisation.domain.letterhead import build_letterhead
 from app.documents.word import parse_prose
 from app.kernel.mail.templates import Email, format_body, render_email
 from app.kernel.text.swedish import format_day, join_words

@@ -5,7 +5,7 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
 
-from app.association.register.domain import PROVISION_EXAMPLE
+from app.association.register.domain.records import PROVISION_EXAMPLE
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.errors import DomainError
 

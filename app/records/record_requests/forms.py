@@ -5,7 +5,7 @@ from types import MappingProxyType
 from wtforms import RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.association.register.domain import PROVISION_HELP
+from app.association.register.domain.records import PROVISION_HELP
 from app.kernel.core import clock
 from app.kernel.http.forms import (
     ApprovalReasonField,

@@ -10,7 +10,8 @@ from sqlalchemy.orm import Session
 from app.association.inbox.queries import find_message
 from app.association.inbox.services import read_message
 from app.association.register import queries as register
-from app.association.register.domain import DIRECTION_WORDS, CasePanel, RecordDirection
+from app.association.register.domain.matters import CasePanel
+from app.association.register.domain.records import DIRECTION_WORDS, RecordDirection
 from app.association.saved_mail.services import propose_record
 from app.decisions.delegated.queries import map_deciders
 from app.documents.screening.queries import screen_uploads_ahead

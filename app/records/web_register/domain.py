@@ -4,7 +4,7 @@ from collections.abc import Set as AbstractSet
 from datetime import date
 from typing import NamedTuple
 
-from app.association.register.domain import DIRECTION_WORDS, RecordDirection
+from app.association.register.domain.records import DIRECTION_WORDS, RecordDirection
 from app.kernel.text.sensitive_content import list_numbers_and_masks
 
 _ERASED = "Gallrad"

@@ -3,7 +3,7 @@
 from flask import Blueprint, Response, abort, make_response, render_template
 
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import KEEP_REGISTER
+from app.association.register.domain.permissions import KEEP_REGISTER
 from app.kernel.core import clock
 from app.kernel.database import db, edit_conflicts
 from app.kernel.http.authz import PUBLIC, requires

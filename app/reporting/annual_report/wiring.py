@@ -19,7 +19,9 @@ from app.reporting.annual_report.domain import SENTENCES
 from app.reporting.annual_report.routes import (
     audits,
     contents,
+    document_page,
     editor,  # their views join the blueprint
+    panels_and_tasks,
     workflow,
 )
 from app.reporting.annual_report.services import adoption, dispatch, handover, matter, signatures
@@ -31,15 +33,15 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     register_hooks.matter_of_case.subscribe(matter.find_document_matter)
     register_hooks.matters_waiting.subscribe(adoption.list_waiting_matters)
-    register_hooks.case_panels.subscribe(routes.build_case_panel)
-    register_hooks.case_panels.subscribe(routes.build_withheld_panel)
+    register_hooks.case_panels.subscribe(panels_and_tasks.build_case_panel)
+    register_hooks.case_panels.subscribe(panels_and_tasks.build_withheld_panel)
     plan_papers.provide(services.find_plan_for_consultation)
     budget_cases.subscribe(queries.select_budget_cases)
     book_users.provide(queries.find_locked_document_title)
     signed_tables.provide(queries.list_signed_tables)
     frozen_tables.provide(queries.find_frozen_tables)
     audit_chain.verifications.subscribe(signatures.verify_signatures)
-    tasks.subscribe(routes.list_document_tasks)
-    may_read_pdf.subscribe(routes.may_read_pdf)
+    tasks.subscribe(panels_and_tasks.list_document_tasks)
+    may_read_pdf.subscribe(panels_and_tasks.may_read_pdf)
     awaited.subscribe(notifications.list_awaited)
     worker.periodic_tasks.subscribe(worker.throttle(dispatch.close_fully_answered_documents))

@@ -11,7 +11,7 @@ from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.documents.files.models import Document, FileVersion
@@ -24,8 +24,13 @@ from app.funding.figures.domain.exhibits import Chapter, Picture, Table, WholeDo
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
 from app.funding.initiatives.queries.names import list_secret_names
 from app.funding.ledger.domain import Measure, Stage
-from app.funding.reports import queries as reports
-from app.funding.reports.queries import Schedule, list_unreported_names, map_reported_figures
+from app.funding.reports.queries.results import (
+    describe_reach,
+    describe_unaccepted,
+    list_unreported_names,
+    map_reported_figures,
+)
+from app.funding.reports.queries.schedules import Schedule, list_schedules_since
 from app.kernel.core import clock
 from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, execute, prepared
@@ -104,7 +109,7 @@ class Sources:
     @cached_property
     def schedules(self) -> list[Schedule]:
         """The report schedules that can bear on the year."""
-        return [schedule.until(self.as_of) for schedule in reports.list_schedules_since(self.session, self.year)]
+        return [schedule.until(self.as_of) for schedule in list_schedules_since(self.session, self.year)]
 
     @cached_property
     def awaited(self) -> list[str]:
@@ -124,7 +129,7 @@ class Sources:
     @property
     def reach_note(self) -> str:
         """What a table of the results must say if a goal counts participants whose reports end early."""
-        note = f"{reports.describe_reach(self.schedules, self.year, self.as_of)} {self.awaited_note}"
+        note = f"{describe_reach(self.schedules, self.year, self.as_of)} {self.awaited_note}"
         return note.strip() if self._counts_participants else ""
 
     @property
@@ -135,7 +140,7 @@ class Sources:
     @property
     def unaccepted_note(self) -> str:
         """What a table of the results must say if a goal counts participants that are not accepted."""
-        return reports.describe_unaccepted(self.schedules, self.year) if self._counts_participants else ""
+        return describe_unaccepted(self.schedules, self.year) if self._counts_participants else ""
 
     @cached_property
     def participants(self) -> Participants | None:

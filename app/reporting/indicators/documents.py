@@ -12,8 +12,9 @@ from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
 from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
-from app.funding.reports import queries as reports
 from app.funding.reports.domain.results import COLUMNS
+from app.funding.reports.queries.results import InitiativeResults, compute_public_results
+from app.funding.reports.queries.schedules import Schedule, load_schedules
 from app.funding.rulings.domain.open_data import PublicGrant
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core.money import format_kronor
@@ -98,9 +99,9 @@ def list_initiative_offers(session: Session, year: int) -> list[Offer]:
     year_initiatives = name_queries.list_public_in_year(session, year)
 
     @cache
-    def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:
+    def load() -> tuple[dict[int, Schedule], list[PublicGrant]]:
         ids = [key for row in year_initiatives for key in row.application_ids]
-        schedules = {schedule.initiative.id: schedule for schedule in reports.load_schedules(session, year_initiatives)}
+        schedules = {schedule.initiative.id: schedule for schedule in load_schedules(session, year_initiatives)}
         return schedules, open_data_queries.list_public_grants(session, among=ids)
 
     def describe(initiative_id: int) -> list[Chapter]:
@@ -119,7 +120,7 @@ def list_initiative_offers(session: Session, year: int) -> list[Offer]:
 
 
 def _build_initiative_chapters(
-    session: Session, schedule: reports.Schedule, all_grants: Sequence[PublicGrant], year: int
+    session: Session, schedule: Schedule, all_grants: Sequence[PublicGrant], year: int
 ) -> list[Chapter]:
     """Build an initiative's public chapter: purpose, unmasked grants and results."""
     initiative = schedule.initiative
@@ -134,7 +135,7 @@ def _build_initiative_chapters(
         summary += f" Förbundet har beviljat {format_kronor(year_ore)} för {year} och {total_text} sammanlagt."
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
     min_group_size = settings_queries.get_charter(session).smallest_group
-    results = reports.compute_public_results(session, schedule, least=min_group_size)
+    results = compute_public_results(session, schedule, least=min_group_size)
     reported = (
         _build_reported_parts(initiative.id, results)
         if results
@@ -145,7 +146,7 @@ def _build_initiative_chapters(
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
-def _build_reported_parts(initiative_id: int, reported: reports.InitiativeResults) -> Iterator[str | Table]:
+def _build_reported_parts(initiative_id: int, reported: InitiativeResults) -> Iterator[str | Table]:
     """Yield the public sentences and tables on participants and goal verdicts."""
     period = f"{format_day(reported.since)} till och med {format_day(reported.until)}"
     yield f"Insatsägaren har rapporterat från {period}. {reported.results.summary()}".strip()

@@ -5,7 +5,7 @@ from datetime import date
 from itertools import groupby
 from typing import Any
 
-from app.association.organisation.domain import Letterhead, build_letterhead
+from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.kernel.text.spreadsheets.table_writer import Row
 from app.reporting.surveys.domain import AskedQuestion, Group, pasted_counts
 from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Translator

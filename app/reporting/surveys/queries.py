@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, contains_eager, selectinload
 
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import build_owned_filter
 from app.kernel.core import clock

@@ -4,7 +4,7 @@ from dataclasses import asdict
 
 from flask import Blueprint, render_template
 
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.queries import get_association
 from app.kernel.core import clock
 from app.kernel.database import db

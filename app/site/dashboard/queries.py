@@ -8,13 +8,13 @@ from sqlalchemy import ColumnElement, Select, String, and_, case, cast, exists, 
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import User
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Association, Body, Seat
 from app.association.register.models import Case
 from app.documents.files.models import Stationery
 from app.finance.books.models import Book
 from app.finance.budget.models import BudgetYear, Consultation, ContributionYear
-from app.funding.applications.domain import WRITERS_PRIVATE_ACTIONS
+from app.funding.applications.domain.access import WRITERS_PRIVATE_ACTIONS
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import PaymentRequest
@@ -26,7 +26,7 @@ from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
+from app.meetings.agenda.domain.meeting.states import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report.domain import KIND_LABELS
 from app.reporting.annual_report.models import YearDocument, YearSection

@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import demonstration
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import MANAGE_ASSOCIATION, format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.tasks import list_tasks
 from app.association.organisation.services.features import dismiss_first_steps
@@ -34,8 +35,8 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download_xlsx, redirect_to
 from app.kernel.ops import startup
 from app.kernel.text.spreadsheets.table_writer import to_xlsx
-from app.meetings.agenda.domain import STATE_WORDS, UNSENT
 from app.meetings.agenda.domain.meeting import progress as progress_rules
+from app.meetings.agenda.domain.meeting.states import STATE_WORDS, UNSENT
 from app.meetings.agenda.domain.summons import replies as reply_rules
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries.summons.replies import list_upcoming_replies

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.domain.settings import BY_HEADING
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
-from app.meetings.agenda.domain import NOT_OVER
+from app.meetings.agenda.domain.meeting.states import NOT_OVER
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes.domain.terms import ATTESTED

@@ -7,9 +7,9 @@ from typing import Any, NamedTuple
 
 from app.decisions.matters.domain import DoubtKind
 from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
-from app.decisions.public_minutes.domain import MASK, build_anchor, build_search_text
-from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationOutcome
+from app.decisions.public_minutes.domain.findings import MASK
+from app.decisions.public_minutes.domain.public_text import build_anchor, build_search_text
+from app.funding.applications.domain.states import GRANTED, INHERITING, ApplicationOutcome
 from app.funding.rulings.domain import open_data
 from app.kernel.core.limits import DAY, Limit
 from app.kernel.core.money import format_kronor
@@ -50,8 +50,8 @@ class Award(NamedTuple):
         """The outcome as a headline, such as "Växtplats får 450 000 kr"; may be ""."""
         change_suffix = f" till {self.change.lower()}" if self.change else ""
         if self.is_board_initiated and self.granted_ore <= 0:
-            return f"{self.name}: {self.change.lower()}" if self.outcome in domain.GRANTED else ""
-        if self.outcome not in domain.GRANTED:
+            return f"{self.name}: {self.change.lower()}" if self.outcome in GRANTED else ""
+        if self.outcome not in GRANTED:
             return f"{self.name} får nej{change_suffix}"
         if self.granted_ore <= 0:
             partly = "delvis " if self.outcome is ApplicationOutcome.GRANTED_IN_PART else ""
@@ -62,7 +62,7 @@ class Award(NamedTuple):
 
 def build_award(grant: open_data.PublicGrant) -> Award:
     """Return a published grant as an award."""
-    is_change = grant.topic or grant.kind in domain.INHERITING
+    is_change = grant.topic or grant.kind in INHERITING
     granted, applied = grant.granted_ore or 0, grant.applied_ore or 0
     outcome = ApplicationOutcome.GRANTED_IN_PART if granted < applied else ApplicationOutcome.GRANTED
     change = grant.kind_word if is_change else ""

@@ -21,8 +21,8 @@ from app.decisions.matters.queries.shared_paragraphs import holds_record
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import is_currently_published
-from app.funding.applications import domain
 from app.funding.applications.domain.grant_changes import get_topic_words
+from app.funding.applications.domain.states import GRANTED, INHERITING, KIND_WORDS, ApplicationKind, ApplicationOutcome
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import ADDS_TIME, TOPIC
 from app.funding.rulings.domain.open_data import PublicGrant
@@ -49,13 +49,13 @@ class AwardRow(NamedTuple):
     immediate: int | None  # The § number, if it was attested immediately
     name: str
     organisation: str
-    outcome: domain.ApplicationOutcome
+    outcome: ApplicationOutcome
     granted_ore: int
     applied_ore: int
     summary: str | None
     published: bool  # The minutes have been published, even if since withdrawn
     application_id: int
-    kind: domain.ApplicationKind
+    kind: ApplicationKind
     topic: str | None
     adds_time: bool
     is_board_initiated: bool
@@ -73,9 +73,9 @@ class AwardRow(NamedTuple):
             self.outcome,
             self.granted_ore,
             0 if self.is_board_initiated else self.applied_ore,
-            sensitive_content.mask_personal_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
+            sensitive_content.mask_personal_numbers(self.summary or "") if self.outcome in GRANTED else "",
             self.change,
-            "" if self.outcome in domain.GRANTED else format_as_subclause(self.reasons or ""),
+            "" if self.outcome in GRANTED else format_as_subclause(self.reasons or ""),
             is_corrected=self.corrected_at is not None,
             is_board_initiated=self.is_board_initiated,
         )
@@ -85,7 +85,7 @@ class AwardRow(NamedTuple):
         """The label of the change to an earlier grant, or "" if it changes none."""
         if self.topic:
             return get_topic_words(self.topic, adds_time=self.adds_time)
-        return domain.KIND_WORDS[self.kind] if self.kind in domain.INHERITING else ""
+        return KIND_WORDS[self.kind] if self.kind in INHERITING else ""
 
     @property
     def public_immediately(self) -> bool:
@@ -93,7 +93,7 @@ class AwardRow(NamedTuple):
 
         Minutes that have been published decide what is shown, even after being withdrawn.
         """
-        return not self.published and self.outcome in domain.GRANTED and bool(self.award.headline)
+        return not self.published and self.outcome in GRANTED and bool(self.award.headline)
 
 
 def _has_published_minutes(*conditions: ColumnElement[bool]) -> Label[bool]:

@@ -12,7 +12,7 @@ from sqlalchemy.exc import OperationalError
 from app.association.accounts.domain import SEE_PEOPLE
 from app.association.organisation.queries import get_board
 from app.association.organisation.queries.seats import list_seats_on
-from app.association.register.domain import KEEP_REGISTER
+from app.association.register.domain.permissions import KEEP_REGISTER
 from app.decisions.governing.domain import READ_GOVERNING
 from app.decisions.notice_board.domain import DecisionLine
 from app.funding.applications.policies import MANAGE_CALLS
@@ -26,8 +26,8 @@ from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
 from app.kernel.text.search_keys import WordToken, tokenize
 from app.site.navigation.routes import Link, find_links, get_index
-from app.site.public.routes import list_announced_grants
-from app.site.search import queries, services
+from app.site.public.routes.decision_lines import list_announced_grants
+from app.site.search import services
 from app.site.search.domain import (
     GROUP_OF,
     GROUPS,
@@ -48,6 +48,14 @@ from app.site.search.domain import (
     list_words_in_heading,
 )
 from app.site.search.queries import files, phrases, suggestions
+from app.site.search.queries.results import (
+    PAGE_SIZE,
+    is_backfill_complete,
+    list_by_heading,
+    list_stale,
+    parse_query,
+    search_index,
+)
 
 log = logging.getLogger(__name__)
 
@@ -88,11 +96,11 @@ def index() -> ViewResponse:
             page_with_words = render_template(_TEMPLATE, text=text, refusal=format_error(error))
             return page_with_words, HTTPStatus.TOO_MANY_REQUESTS
     is_behind = False
-    if text and actor and queries.list_stale(session):  # only drafts are stale
+    if text and actor and list_stale(session):  # only drafts are stale
         is_behind = not _refresh_index()
         session = db.session()
-    words = queries.parse_query(session, text)
-    results = queries.search_index(session, actor, words, group.kinds if group else (), page=page)
+    words = parse_query(session, text)
+    results = search_index(session, actor, words, group.kinds if group else (), page=page)
     counts_by_group = {kind_group: sum(results.numbers[kind] for kind in kind_group.kinds) for kind_group in GROUPS}
     total = counts_by_group[group] if group else results.numbers.total()
     progress = files.get_progress(session) if KEEP_REGISTER.allows(actor) else None
@@ -121,9 +129,9 @@ def index() -> ViewResponse:
         everywhere=results.numbers.total(),
         choices=list(_list_filter_choices(text, group, counts_by_group)),
         newer=url_for("search.index", sida=page - 1, **url_args) if page > 1 else None,
-        older=url_for("search.index", sida=page + 1, **url_args) if total > page * queries.PAGE_SIZE else None,
+        older=url_for("search.index", sida=page + 1, **url_args) if total > page * PAGE_SIZE else None,
         page=page,
-        whole=queries.is_backfill_complete(session),
+        whole=is_backfill_complete(session),
         is_behind=is_behind,
         progress=progress,
         incomplete=files.list_incomplete(session) if progress and not words else [],
@@ -140,10 +148,10 @@ def suggest() -> ViewResponse:
         return "", HTTPStatus.TOO_MANY_REQUESTS
     session, actor = db.session(), current_actor()
     text = cleaning.clean_query(request.args.get("q"))
-    words = queries.parse_query(session, text) if actor else []  # the public finds none of the named kinds
+    words = parse_query(session, text) if actor else []  # the public finds none of the named kinds
     names = [
         Link(GROUP_OF[kind].singular, f"{document.name} {document.heading}".strip(), _URL_BUILDERS[kind](document))
-        for kind, document in queries.search_index(session, actor, words, NAMED_KINDS, page_size=_NAMES_READ).hits
+        for kind, document in search_index(session, actor, words, NAMED_KINDS, page_size=_NAMES_READ).hits
         if all(find_match_spans(f"{document.name} {document.heading}", [word]) for word in words)
     ]
     names += _find_colleagues(words)
@@ -191,7 +199,7 @@ def _list_mentioned(text: str, words: list[WordToken], *, has_hits: bool) -> Doc
         return []
     rare_words = list(tokenize(" ".join(get_index().list_unknown_words(text))))
     by_word_count: dict[int, Documents] = defaultdict(list)
-    for kind, document in queries.list_by_heading(db.session(), actor, words):
+    for kind, document in list_by_heading(db.session(), actor, words):
         if is_mentioned(kind, document, words, rare_words, has_hits=has_hits):
             by_word_count[len(list_words_in_heading(document, words))].append((kind, document))
     return by_word_count[max(by_word_count, default=0)][:_MAX_NAMES_ABOVE_PAGES]

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Person, User
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Application, Collaborator
 from app.funding.applying.services import drafts
 from app.kernel.core import clock

@@ -9,9 +9,9 @@ from playwright.sync_api import expect
 from app.association.accounts.queries import find_user_by_email
 from app.devtools.seed_applications import build_answers
 from app.funding.agreements import services
-from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.actor import Role
 from tests.browser import acts
 from tests.browser.funding import test_application_chain as chain

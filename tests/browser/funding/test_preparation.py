@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.domain.states import ApplicationState, Stance
 from app.funding.preparation.services.opinions import rounds
 from tests.factories.applications import create_application
 from tests.factories.people import actor_for, create_world

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
-from app.funding.applications.domain import RECEIVED_TITLE
+from app.funding.applications.domain.states import RECEIVED_TITLE
 from app.funding.applications.models import Opinion
 from app.funding.applications.services import attach_file
 from app.funding.preparation.services.group_meeting import send_summons

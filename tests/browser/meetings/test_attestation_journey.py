@@ -7,9 +7,9 @@ from datetime import UTC, date, datetime
 import pytest
 from playwright.sync_api import expect
 
-from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.queries import list_missing_boards
+from app.decisions.notice_board.services import postings, take_down
 from app.devtools.demo.people import load_association
 from app.documents.sealing.services.export_job import run_next_export
 from app.kernel.core import clock as kernel_clock
@@ -167,7 +167,7 @@ def the_notice_comes_down_by_itself(app, house, clock):
     with app.app_context(), db.new_transaction() as session:
         meeting_id = get_meeting_on(session, date.fromisoformat(DAY)).id
         board_ids = [board.id for board in list_missing_boards(session, meeting_id)]
-        notice_board.register_postings(
+        postings.register_postings(
             session, actor=None, meeting_id=meeting_id, board_ids=board_ids, posted_on=date(2016, 11, 23)
         )
     clock.stop("2016-12-14T23:00")
@@ -189,7 +189,7 @@ def take_down_due_notices(app, watched_from=None):
             now = kernel_clock.now()
             session.add(BoardWatch(first_seen_at=watched_from, last_seen_at=now))
             session.flush()
-        notice_board.take_down_due_notices(session)
+        take_down.take_down_due_notices(session)
 
 
 def the_year_is_archived(app, helena, folder):

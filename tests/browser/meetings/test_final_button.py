@@ -4,7 +4,7 @@ from datetime import date
 
 from playwright.sync_api import expect
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.actor import Role
 from app.meetings.agenda.services.items import agenda
 from tests.browser.meetings.test_replying import get_user

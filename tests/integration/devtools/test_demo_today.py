@@ -25,7 +25,7 @@ from app.kernel.core.clock import local_date, now
 from app.kernel.core.days import is_day_off
 from app.kernel.core.settings import settings
 from app.kernel.database.audit_log import AuditEntry
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar.models import PlannedMeeting
 from app.meetings.minutes.domain.terms import ATTESTED

@@ -9,7 +9,8 @@ from app.association.accounts import domain, queries
 from app.association.accounts.domain import Purpose
 from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
-from app.association.accounts.routes import build_json_response, pages, redirect_within_site
+from app.association.accounts.routes import pages
+from app.association.accounts.routes.login_pages import build_json_response, redirect_within_site
 from app.association.accounts.services import factors, passkeys, sessions
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

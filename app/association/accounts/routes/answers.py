@@ -17,19 +17,16 @@ from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider
 from app.association.accounts.forms import LoginForm, SecondStepForm
 from app.association.accounts.models import OutsideAttempt
-from app.association.accounts.routes import (
-    FORMER_BROWSER_SECRET,
+from app.association.accounts.routes import pages, visits
+from app.association.accounts.routes.login_pages import (
     HOME,
     KEPT_PREFIX,
-    LOGIN_VISIT,
     continue_login,
-    pages,
     redirect_within_site,
     render_resend,
     render_second_step,
-    start_session,
-    visits,
 )
+from app.association.accounts.routes.sessions import FORMER_BROWSER_SECRET, LOGIN_VISIT, start_session
 from app.association.accounts.services import attempts, confirmations, identities, link_binding, providers, sessions
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.errors import DomainError, format_error

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts import domain, queries
 from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.forms import BindForm, InvitationForm, SecondStepForm
-from app.association.accounts.routes import build_json_response, pages, visits
+from app.association.accounts.routes import pages, visits
+from app.association.accounts.routes.login_pages import build_json_response
 from app.association.accounts.services import identities, link_binding, passkeys, providers, strong
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.actor import Actor

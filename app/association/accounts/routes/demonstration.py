@@ -9,7 +9,8 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from app.association.accounts import queries
 from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD, ROLES, DemoRole
-from app.association.accounts.routes import redirect_within_site, start_session
+from app.association.accounts.routes.login_pages import redirect_within_site
+from app.association.accounts.routes.sessions import start_session
 from app.association.accounts.services import demonstration, sessions
 from app.kernel.core.settings import settings
 from app.kernel.database import db

@@ -7,7 +7,8 @@ from flask import flash, render_template, request, url_for
 from app.association.accounts import domain, queries, services
 from app.association.accounts.forms import ForgottenPasswordForm, InviteAllForm, InviteForm, PersonForm
 from app.association.accounts.queries import LoginState
-from app.association.accounts.routes import pages, redirect_within_site
+from app.association.accounts.routes import pages
+from app.association.accounts.routes.login_pages import redirect_within_site
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.person_lookup import list_address_holders
 from app.association.bounces.services import RESEND_OFFER, has_mail_to_resend

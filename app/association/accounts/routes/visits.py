@@ -7,7 +7,9 @@ from flask import jsonify, make_response, render_template, request, url_for
 
 from app.association.accounts import domain, queries
 from app.association.accounts.domain.outside import AttemptPurpose, ConfirmationNeeded, compute_nonce
-from app.association.accounts.routes import BROWSER_SECRET, pages, read_kept_fields
+from app.association.accounts.routes import pages
+from app.association.accounts.routes.login_pages import read_kept_fields
+from app.association.accounts.routes.sessions import BROWSER_SECRET
 from app.association.accounts.services import attempts, providers
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.errors import DomainError, LimitReached, format_error

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox import domain, queries
 from app.association.inbox.domain import Outcome
 from app.association.inbox.models import InboxMessage
-from app.association.register.domain import RecordFacts
+from app.association.register.domain.records import RecordFacts
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.screening.services import delete_scan_unless_filed

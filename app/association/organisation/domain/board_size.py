@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.association.organisation.domain import Charter, compute_term
+from app.association.organisation.domain.charter import Charter, compute_term
 
 ONE_DAY = timedelta(days=1)
 # If one person leaves within this time after another begins, the overlap is a handover and not an extra seat.

@@ -9,7 +9,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import NamedTuple
 
-from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
+from app.association.organisation.domain.bodies import REGULAR_SEATS, ROLE_WORDS
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 

@@ -4,8 +4,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 
-from app.association.organisation.domain import REGULAR_SEATS, compute_term
 from app.association.organisation.domain.board_size import ONE_DAY, BoardRegister
+from app.association.organisation.domain.bodies import REGULAR_SEATS
+from app.association.organisation.domain.charter import compute_term
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from itertools import combinations
 
-from app.association.organisation import domain
-from app.association.organisation.domain import Charter, PartyType
 from app.association.organisation.domain.board_size import NO_FIXED_SIZE, BoardSize
+from app.association.organisation.domain.bodies import MISSING_WORDS, REGULAR_SEATS, ROLE_WORDS, PartyType
+from app.association.organisation.domain.charter import MAX_TERM_YEARS, Charter, compute_term
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing
@@ -55,7 +55,7 @@ def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
     for other in others:
         if not new.overlaps(other):
             continue
-        message_values = {"name": other.name, "role": domain.ROLE_WORDS[other.role], "span": other.span}
+        message_values = {"name": other.name, "role": ROLE_WORDS[other.role], "span": other.span}
         if other.person_id == new.person_id:
             raise DomainError("association.seat_overlaps", field="person_id", **message_values)
         if other.role == new.role and new.role is Role.CHAIR:
@@ -118,14 +118,14 @@ def _check_party_types(
         present.add(PartyType.REGION)
     for party in PartyType:
         if party not in present:
-            yield Shortcoming("F1", f"Bland medlemmarna saknas {domain.MISSING_WORDS[party]}.", "members")
+            yield Shortcoming("F1", f"Bland medlemmarna saknas {MISSING_WORDS[party]}.", "members")
 
 
 def _check_member_seats(
     members: Mapping[int, tuple[str, PartyType]], seats: Sequence[SeatFacts]
 ) -> Iterator[Shortcoming]:
     """Rule F9: every member has at least one regular and one substitute."""
-    regular = {seat.member_organisation_id for seat in seats if seat.role in domain.REGULAR_SEATS}
+    regular = {seat.member_organisation_id for seat in seats if seat.role in REGULAR_SEATS}
     substitute = {seat.member_organisation_id for seat in seats if seat.role is Role.SUBSTITUTE}
     for member_id, (name, _) in members.items():
         lacking = [
@@ -151,7 +151,7 @@ def _check_former_members(member_ids: Collection[int], seats: Sequence[SeatFacts
 
 def _check_chairs(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
     """Rule F10: the board elects a chair and at least one vice chair."""
-    lacking = [domain.ROLE_WORDS[role] for role in MOST_HOLDERS if all(seat.role is not role for seat in seats)]
+    lacking = [ROLE_WORDS[role] for role in MOST_HOLDERS if all(seat.role is not role for seat in seats)]
     if seats and lacking:
         text = f"Styrelsen saknar {' och '.join(lacking)}. Styrelsen väljer bland sina ledamöter."
         yield Shortcoming("F10", text, "board")
@@ -159,7 +159,7 @@ def _check_chairs(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
 
 def _check_vacancies(seats: Sequence[SeatFacts], size: BoardSize) -> Iterator[Shortcoming]:
     """Rule F13: vacant ordinary seats count when the quorum is computed."""
-    filled = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
+    filled = sum(seat.role in REGULAR_SEATS for seat in seats)
     if filled < size.seats and (seats or size.is_confirmed):
         assumed = "" if size.is_confirmed else " Antalet platser är ett antagande."
         text = f"{filled} av styrelsens {size.seats} ordinarie platser är besatta.{assumed}"
@@ -168,7 +168,7 @@ def _check_vacancies(seats: Sequence[SeatFacts], size: BoardSize) -> Iterator[Sh
 
 def _check_substitute_count(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
     """Rule F9: as many substitutes as regulars."""
-    regulars = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
+    regulars = sum(seat.role in REGULAR_SEATS for seat in seats)
     substitutes = sum(seat.role is Role.SUBSTITUTE for seat in seats)
     if seats and regulars != substitutes:
         text = f"Styrelsen har {regulars} ordinarie ledamöter och {substitutes} ersättare. De ska vara lika många."
@@ -190,14 +190,14 @@ def _check_double_representation(seats: Sequence[SeatFacts]) -> Iterator[Shortco
 
 def _check_term_length(charter: Charter) -> Iterator[Shortcoming]:
     """Rule F11: earlier releases accepted a longer term than the law does."""
-    if charter.term_years > domain.MAX_TERM_YEARS:
+    if charter.term_years > MAX_TERM_YEARS:
         text = f"Mandatperioden är inställd på {charter.term_years} år. Lagen medger högst fyra."
         yield Shortcoming("F11", text, "term")
 
 
 def _check_seats_within_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
     """Rule F11: nobody sits longer than the term of office; when most do, the setting is wrong."""
-    ends = [(seat, domain.compute_term(seat.valid_from, charter).last_day) for seat in seats]
+    ends = [(seat, compute_term(seat.valid_from, charter).last_day) for seat in seats]
     beyond = [(seat, last_day) for seat, last_day in ends if seat.valid_to is None or seat.valid_to > last_day]
     if len(beyond) > max(2, len(seats) / 2):
         term_end = min(last_day for _, last_day in beyond)
@@ -222,7 +222,7 @@ def check_returns(seats: Sequence[SeatFacts], charter: Charter, day: date) -> It
         last = max(earlier, key=lambda seat: seat.valid_from, default=None)
         if last is None or last.valid_to is None or (coming.valid_from - last.valid_to).days <= 1:
             continue
-        if last.valid_to < domain.compute_term(last.valid_from, charter).last_day:
+        if last.valid_to < compute_term(last.valid_from, charter).last_day:
             text = (
                 f"{last.name} har {last.valid_to} som sista dag i styrelsen, men kallas igen från {coming.valid_from}. "
                 "Ta bort det senare uppdraget om det inte gäller."
@@ -255,7 +255,7 @@ def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list
 def _is_successor(candidate: SeatFacts, seat: SeatFacts, last_day: date) -> bool:
     """Whether it has the same role and member, or is the same ledamot's, and starts by the day after ``last_day``."""
     is_same_place = (candidate.role, candidate.member_organisation_id) == (seat.role, seat.member_organisation_id)
-    if candidate.person_id == seat.person_id and {candidate.role, seat.role} <= set(domain.REGULAR_SEATS):
+    if candidate.person_id == seat.person_id and {candidate.role, seat.role} <= set(REGULAR_SEATS):
         is_same_place = True  # an election changes her role
     return is_same_place and candidate.valid_from <= last_day + timedelta(days=1)
 

@@ -5,9 +5,15 @@ from collections.abc import Set as AbstractSet
 from datetime import date
 from typing import NamedTuple
 
-from app.association.organisation import domain
-from app.association.organisation.domain import LOGIN_FACTOR_WORDS, Charter, check_pattern, to_display_patterns
+from app.association.organisation.domain.charter import (
+    LOGIN_FACTOR_WORDS,
+    MAX_TERM_YEARS,
+    SETTING_NAMES,
+    Charter,
+    to_display_patterns,
+)
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS, parse_report_dates
+from app.association.organisation.domain.number_patterns import check_pattern
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
 
@@ -105,7 +111,7 @@ BY_HEADING = {
     },
     "Styrelsen": {
         "board_seats": SettingDescription("Ordinarie platser i styrelsen", _CHARTER, "platser", 0, 99),
-        "term_years": SettingDescription("Mandatperiodens längd", _CHARTER, "år", 1, domain.MAX_TERM_YEARS),
+        "term_years": SettingDescription("Mandatperiodens längd", _CHARTER, "år", 1, MAX_TERM_YEARS),
         "term_starts": SettingDescription("Mandatperioden börjar", _CHARTER),
     },
 }
@@ -149,7 +155,7 @@ def select_subject(name: str, hidden: AbstractSet[Feature]) -> dict[str, dict[st
 
 def describe_changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[str, str]]]]:
     """Yield the log's sentence about each changed setting, and the long text that it replaced."""
-    for name in domain.SETTING_NAMES:
+    for name in SETTING_NAMES:
         old, new = (_format_setting(getattr(to_display_patterns(charter), name)) for charter in (before, after))
         if old == new:
             continue

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import date, timedelta
 
-from app.association.organisation.domain import Charter, compute_term
+from app.association.organisation.domain.charter import Charter, compute_term
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 

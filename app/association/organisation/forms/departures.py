@@ -7,7 +7,7 @@ from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
 from app.association.accounts.queries import PersonRow
-from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.association.organisation.domain.departures import LaterSeats, Outcome
 from app.association.organisation.queries.seats import SeatRow
 from app.association.organisation.services.departures import Answer, Choices, Plan

@@ -10,8 +10,8 @@ from wtforms.validators import Optional
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.person_lookup import match_typed_person
-from app.association.organisation.domain import ROLE_WORDS, ROLES_IN, BodyKind
-from app.association.organisation.forms import create_namesake_field
+from app.association.organisation.domain.bodies import ROLE_WORDS, ROLES_IN, BodyKind
+from app.association.organisation.forms.seats import create_namesake_field
 from app.association.organisation.services.terms import Appointment, Place
 from app.kernel.core.actor import Role
 from app.kernel.http.forms import DateField, EmailField, Form, TextField, WholeNumberField

@@ -14,8 +14,7 @@ from sqlalchemy import ColumnElement, Select, SQLColumnExpression, and_, case, f
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import User
-from app.association.organisation import domain
-from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.bodies import PARTIES_WITH_BOARD, BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
@@ -164,7 +163,7 @@ def has_notice_board_duty(day: date | InstrumentedAttribute[date]) -> ColumnElem
     """Build the SQL condition that a row is a kommun or region and a member on a day."""
     joined_on, left_on = MemberOrganisation.joined_on, MemberOrganisation.left_on
     return and_(
-        MemberOrganisation.party_type.in_(domain.PARTIES_WITH_BOARD),
+        MemberOrganisation.party_type.in_(PARTIES_WITH_BOARD),
         or_(joined_on.is_(None), joined_on <= day),
         or_(left_on.is_(None), left_on >= day),
     )

@@ -12,7 +12,7 @@ from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
-from app.association.organisation.domain import COMMITTEES, BodyKind
+from app.association.organisation.domain.bodies import COMMITTEES, BodyKind
 from app.association.organisation.models import Body, Seat
 
 

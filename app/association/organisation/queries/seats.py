@@ -11,8 +11,8 @@ from sqlalchemy import ColumnElement, Select, SQLColumnExpression, and_, case, o
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
-from app.association.organisation import domain
-from app.association.organisation.domain import BodyKind, PartyType, staff_warnings
+from app.association.organisation.domain import bodies, staff_warnings
+from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.domain.seats import SeatFacts
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import not_ended_before
@@ -42,7 +42,7 @@ class SeatRow(SeatFacts):
     @property
     def role_word(self) -> str:
         """Return the role in Swedish: "vice ordförande"."""
-        return domain.ROLE_WORDS[self.role]
+        return bodies.ROLE_WORDS[self.role]
 
 
 @dataclass(frozen=True, slots=True)
@@ -201,7 +201,7 @@ def find_last_staffed_day_without(session: Session, person_id: int, today: date)
 
 def list_seats_outside_bodies(session: Session) -> list[SeatRow]:
     """Return the office's, auditors' and applicants' assignments, past and coming ones too."""
-    return _fetch_seats(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
+    return _fetch_seats(session, Seat.role.not_in(sorted(bodies.BODY_ROLES)))
 
 
 def list_person_seats(session: Session, person_id: int) -> list[SeatRow]:
@@ -227,7 +227,7 @@ def describe_term_gap(session: Session, person_id: int, day: date) -> str:
 
 
 def _describe_term(determiner: str, verb: str, day: date, seat: SeatRow) -> str:
-    where = f" i {domain.format_mid_sentence(seat.body_name)}" if seat.body_name else ""
+    where = f" i {bodies.format_mid_sentence(seat.body_name)}" if seat.body_name else ""
     return f"{determiner} uppdrag som {seat.role_word}{where} {verb} den {format_day(day)}."
 
 
@@ -245,7 +245,7 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
     current_seats, coming_seats, committee_ids, presidium_ids = set(), set(), set(), set()
     for row in db.fetch_rows(session, _select_person_seats(person_id=actor.person_id, day=day)):
         role = Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role
-        if row.kind in domain.COMMITTEES:
+        if row.kind in bodies.COMMITTEES:
             committee_ids.add(row.body_id)
         if row.valid_from <= day:
             current_seats.add((role, row.body_id))

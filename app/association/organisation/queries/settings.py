@@ -14,8 +14,7 @@ from sqlalchemy import Select, and_, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain import LoginFactor
-from app.association.organisation import domain, models
-from app.association.organisation.domain import BodyKind, BodyPattern, Charter
+from app.association.organisation import models
 from app.association.organisation.domain.board_size import (
     NO_FIXED_SIZE,
     BoardRegister,
@@ -24,6 +23,9 @@ from app.association.organisation.domain.board_size import (
     Membership,
     Tenure,
 )
+from app.association.organisation.domain.bodies import REGULAR_SEATS, BodyKind
+from app.association.organisation.domain.charter import SETTING_NAMES, Charter
+from app.association.organisation.domain.number_patterns import BodyPattern
 from app.association.organisation.models import Body, MemberOrganisation, Seat, Setting
 from app.kernel.core import clock
 from app.kernel.database import db, memo
@@ -53,9 +55,7 @@ def _select_settings() -> Statement:
     pattern = models.ParagraphPattern
     size = models.ConfirmedBoardSize
     member = MemberOrganisation
-    is_ordinary = and_(
-        Seat.body_id == Body.id, Body.kind == BodyKind.BOARD, Seat.role.in_(sorted(domain.REGULAR_SEATS))
-    )
+    is_ordinary = and_(Seat.body_id == Body.id, Body.kind == BodyKind.BOARD, Seat.role.in_(sorted(REGULAR_SEATS)))
     return _select_settings_part(
         "setting", name=Setting.name, value=Setting.value, changed_at=Setting.changed_at
     ).union_all(
@@ -99,7 +99,7 @@ def _load_board_register(session: Session) -> BoardRegister:
     rows: dict[str, list[Any]] = defaultdict(list)
     for row in db.fetch_tuples(session, _select_settings()):
         rows[row.kind].append(row)
-    values = {row.name: row.value for row in rows["setting"] if row.name in domain.SETTING_NAMES}
+    values = {row.name: row.value for row in rows["setting"] if row.name in SETTING_NAMES}
     patterns = [BodyPattern(row.owner_id, row.number, row.name, row.id) for row in rows["pattern"]]
     patterns.sort(key=lambda pattern: (pattern.body_id, pattern.from_year))
     memberships = [

@@ -1,6 +1,6 @@
 """Views that confirm the board's number of seats, which decides the quorum, and give a vacated seat to a substitute."""
 
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.forms.board_size import BoardSizeForm, SteppingInForm
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages

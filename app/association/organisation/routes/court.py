@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from flask import flash, request, url_for
 
-from app.association.accounts.routes import redirect_within_site
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.accounts.routes.login_pages import redirect_within_site
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.routes import pages
 from app.association.organisation.services import association

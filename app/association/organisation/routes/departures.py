@@ -6,7 +6,7 @@ from flask import flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.forms.departures import HandoverForm, LastDayForm, describe_seat
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries

@@ -4,10 +4,10 @@ from collections.abc import Set as AbstractSet
 
 from flask import flash, request, url_for
 
-from app.association.accounts.routes import redirect_within_site
+from app.association.accounts.routes.login_pages import redirect_within_site
 from app.association.organisation import queries
-from app.association.organisation.domain import MANAGE_ASSOCIATION
 from app.association.organisation.domain.features import check_features
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.forms.features import FeaturesForm
 from app.association.organisation.routes import pages
 from app.association.organisation.services.features import choose_features

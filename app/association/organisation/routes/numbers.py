@@ -5,8 +5,8 @@ from itertools import groupby
 from flask import request
 
 from app.association.organisation import queries, routes
-from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
-from app.association.organisation.forms import NextNumbersForm
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION, SEE_ASSOCIATION
+from app.association.organisation.forms.association import NextNumbersForm
 from app.association.organisation.services import numbering
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound

@@ -5,8 +5,10 @@ from typing import Any
 
 from flask import Response, request, url_for
 
-from app.association.organisation import domain, queries
-from app.association.organisation.forms import PapersForm
+from app.association.organisation import queries
+from app.association.organisation.domain.letterhead import build_letterhead
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
+from app.association.organisation.forms.association import PapersForm
 from app.association.organisation.routes import pages
 from app.documents.files import queries as files
 from app.documents.files import services as file_services
@@ -26,7 +28,7 @@ _FROM_NOW = "Dokument som redan har skapats ändras inte."
 
 
 @pages.route(_PAGE, methods=GET_POST)
-@requires(domain.MANAGE_ASSOCIATION)
+@requires(MANAGE_ASSOCIATION)
 def papers() -> ViewResponse:
     """Preview the documents' look; upload or remove a logotype or letterhead."""
     session, form = db.session(), PapersForm()
@@ -65,7 +67,7 @@ def papers() -> ViewResponse:
 
 
 @pages.route(_ONE, methods=GET_POST)
-@requires(domain.MANAGE_ASSOCIATION)
+@requires(MANAGE_ASSOCIATION)
 def paper(document: str) -> ViewResponse:
     """Preview one kind of document; upload a custom template or restore Klubba's."""
     kind, form = _get_kind_or_404(document), PapersForm()
@@ -90,7 +92,7 @@ def paper(document: str) -> ViewResponse:
 
 
 @pages.get(f"{_ONE}/mall.docx")
-@requires(domain.MANAGE_ASSOCIATION)
+@requires(MANAGE_ASSOCIATION)
 def paper_template(document: str) -> ViewResponse:
     """Download the active template, to be restyled in Word."""
     kind = _get_kind_or_404(document)
@@ -99,14 +101,14 @@ def paper_template(document: str) -> ViewResponse:
 
 
 @pages.get(f"{_ONE}/exempel.docx")
-@requires(domain.MANAGE_ASSOCIATION)
+@requires(MANAGE_ASSOCIATION)
 def paper_example(document: str) -> ViewResponse:
     """Download an example of the document as a Word file."""
     return download(_render_example(_get_kind_or_404(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
 
 
 @pages.get(f"{_ONE}/sida/<int:sheet>.webp")
-@requires(domain.MANAGE_ASSOCIATION)
+@requires(MANAGE_ASSOCIATION)
 def paper_picture(document: str, sheet: int) -> ViewResponse:
     """Serve one page of the example document as an image."""
     try:
@@ -124,7 +126,7 @@ def _get_kind_or_404(name: str) -> DocumentKind:
 
 def _render_example(kind: DocumentKind) -> bytes:
     session = db.session()
-    letterhead = domain.build_letterhead(queries.get_association(session))
+    letterhead = build_letterhead(queries.get_association(session))
     return memo.memoize(
         session, f"example {kind.name}", lambda: file_services.render_example(session, kind, letterhead)
     )

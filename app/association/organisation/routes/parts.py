@@ -11,9 +11,19 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.person_lookup import match_typed_person
-from app.association.organisation import domain, forms, queries
-from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
+from app.association.organisation import queries
+from app.association.organisation.domain import number_patterns
+from app.association.organisation.domain.bodies import (
+    BODY_WORDS,
+    PARTIES_WITH_BOARD,
+    ROLE_WORDS,
+    ROLES_IN,
+    ROLES_OUTSIDE,
+    BodyKind,
+)
+from app.association.organisation.domain.charter import compute_term
 from app.association.organisation.domain.offices import covers
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.organisation.domain.terms import list_vacancies
 from app.association.organisation.forms.addresses import (
     AddressesForm,
@@ -21,11 +31,29 @@ from app.association.organisation.forms.addresses import (
     create_address_fields,
     read_addresses,
 )
+from app.association.organisation.forms.association import (
+    BoardForm,
+    BodyForm,
+    MemberBoardForm,
+    MemberEditForm,
+    MemberForm,
+    NewBodyForm,
+    NewNoticeBoardForm,
+    NoticeBoardForm,
+    ParagraphPatternForm,
+)
 from app.association.organisation.forms.departures import (
     create_later_seats_field,
     create_stepping_in_field,
     describe_coming_seats,
     read_later_seats,
+)
+from app.association.organisation.forms.seats import (
+    AssignmentForm,
+    BoardNewcomerForm,
+    BoardSeatForm,
+    NewcomerForm,
+    SeatForm,
 )
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.queries import seats as seat_queries
@@ -49,7 +77,7 @@ from app.kernel.text.swedish import join_words
 @requires(MANAGE_ASSOCIATION)
 def new_member() -> ViewResponse:
     """Add a member organisation."""
-    form = forms.MemberForm()
+    form = MemberForm()
     # Before the board is registered, a member that is added was most likely forgotten in the set-up.
     if not form.is_submitted() and settings_queries.get_board_register(db.session()).tenures:
         form.joined_on.data = clock.today()
@@ -64,7 +92,7 @@ def new_member() -> ViewResponse:
 def edit_member(member_id: int) -> ViewResponse:
     """Change a member organisation, or note that it has left."""
     member = queries.get_row(db.session(), MemberOrganisation, member_id)
-    form = forms.MemberEditForm(obj=member)
+    form = MemberEditForm(obj=member)
     if form.run_on_submit(member_services.edit_member, member_id=member_id):
         _warn_of_remaining_seats(member_id, form.left_on.data)
         return flash_and_redirect("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
@@ -130,7 +158,7 @@ def _parse_requested_order(ids: list[int]) -> list[int]:
 @requires(MANAGE_ASSOCIATION)
 def new_body() -> ViewResponse:
     """Add a body."""
-    form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
+    form = NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
         created_body := form.run_for_result(member_services.add_body, actor=require_actor(), **form.service_kwargs)
     ):
@@ -144,7 +172,7 @@ def edit_body(body_id: int) -> ViewResponse:
     """Change a body, or note that it has ended; the board only gets another name."""
     stored_body = queries.get_body(db.session(), body_id)
     is_board = stored_body.kind is BodyKind.BOARD
-    form = forms.BoardForm(obj=stored_body) if is_board else forms.BodyForm(obj=stored_body)
+    form = BoardForm(obj=stored_body) if is_board else BodyForm(obj=stored_body)
     if form.validate_on_submit():
         values = {"kind": stored_body.kind, "ended_on": None, **form.service_kwargs}
         if form.run_service(body_closure.save_body, actor=require_actor(), body_id=body_id, **values):
@@ -164,7 +192,7 @@ def edit_body(body_id: int) -> ViewResponse:
 @requires(MANAGE_ASSOCIATION)
 def new_notice_board() -> ViewResponse:
     """Add a board on which the association announces (rule F7)."""
-    form = forms.NewNoticeBoardForm()
+    form = NewNoticeBoardForm()
     form.set_choices(_list_possible_board_owners())
     if form.run_on_submit(notice_boards.add_notice_board):
         return flash_and_redirect("Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor")
@@ -176,7 +204,7 @@ def new_notice_board() -> ViewResponse:
 def edit_notice_board(board_id: int) -> ViewResponse:
     """Change a notice board, or note that it is used no longer."""
     board = queries.get_row(db.session(), NoticeBoard, board_id)
-    form = forms.NoticeBoardForm(obj=board)
+    form = NoticeBoardForm(obj=board)
     form.set_choices(_list_possible_board_owners(board.member_organisation_id))
     if form.run_on_submit(notice_boards.edit_notice_board, board_id=board_id):
         return flash_and_redirect("Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor")
@@ -188,7 +216,7 @@ def _list_possible_board_owners(current_id: int | None = None) -> list[MemberOrg
     return [
         member
         for member in queries.list_members(db.session())
-        if member.party_type in domain.PARTIES_WITH_BOARD or member.id == current_id
+        if member.party_type in PARTIES_WITH_BOARD or member.id == current_id
     ]
 
 
@@ -197,7 +225,7 @@ def _list_possible_board_owners(current_id: int | None = None) -> list[MemberOrg
 def member_board(member_id: int) -> ViewResponse:
     """Ask which notice board belongs to a kommun or region that has none (rule F7)."""
     session = db.session()
-    member, form = queries.get_row(session, MemberOrganisation, member_id), forms.MemberBoardForm()
+    member, form = queries.get_row(session, MemberOrganisation, member_id), MemberBoardForm()
     boards = queries.list_notice_boards(session, clock.today())
     form.set_choices(board for board in boards if not (board.digital or board.member_organisation_id))
     if form.validate_on_submit() and form.run_service(
@@ -230,13 +258,13 @@ class _Place:
 
     @property
     def roles(self) -> tuple[Role, ...]:
-        return domain.ROLES_IN[self.body.kind] if self.body else domain.ROLES_OUTSIDE
+        return ROLES_IN[self.body.kind] if self.body else ROLES_OUTSIDE
 
     @property
-    def form(self) -> type[forms.AssignmentForm]:
+    def form(self) -> type[AssignmentForm]:
         if self.body is None:
-            return forms.AssignmentForm
-        return forms.BoardSeatForm if self.of_board else forms.SeatForm
+            return AssignmentForm
+        return BoardSeatForm if self.of_board else SeatForm
 
     @property
     def of_board(self) -> bool:
@@ -271,7 +299,7 @@ def _render_seats(place: _Place, rows: list[seat_queries.SeatRow]) -> str:
         "association/organisation/seats.html",
         members=seat_queries.list_seats_on(db.session(), body_id=place.body.id, day=day) if place.body else [],
         place=place,
-        kind=domain.BODY_WORDS[place.body.kind] if place.body else "",
+        kind=BODY_WORDS[place.body.kind] if place.body else "",
         now=[row for row in rows if covers(row, day)],
         coming=[row for row in rows if row.valid_from > day],
         past=[row for row in rows if row.valid_to and row.valid_to < day],
@@ -307,7 +335,7 @@ def newcomer(body_id: int) -> ViewResponse:
         vacancies = list_vacancies([candidate.id for candidate in members], current_seats)
         defaults["member_organisation_id"], defaults["role"] = vacancies[0] if vacancies else (None, Role.REGULAR)
     defaults["order_of_call"] = max((other.order_of_call for other in current_seats), default=0) + 1
-    form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**defaults)
+    form = (BoardNewcomerForm if place.of_board else NewcomerForm)(**defaults)
     form.set_choices((), members, place.roles)
     if form.is_submitted():
         name = f"{form.given_name.data} {form.family_name.data}"
@@ -322,7 +350,7 @@ def newcomer(body_id: int) -> ViewResponse:
         )
     ):
         member = f" för {seat.member_organisation.name}" if seat.member_organisation else ""
-        message = f"{seat.person.name} är nu {domain.ROLE_WORDS[seat.role]}{member}."
+        message = f"{seat.person.name} är nu {ROLE_WORDS[seat.role]}{member}."
         if request.form.get("do") == "done":
             return place.redirect_back(message)
         return flash_and_redirect(message, "association.newcomer", body_id=body_id, efter=seat.id)
@@ -333,7 +361,7 @@ def _with_room[T](form: Form, service: Callable[..., T], *, is_new: bool = True)
     """Wrap a service that saves a seat, so that a new ledamot in a full board first replaces somebody."""
 
     def run(session: Session, *, values: seat_services.SeatValues, **arguments: Any) -> T:
-        if is_new and isinstance(form, forms.BoardSeatForm):
+        if is_new and isinstance(form, BoardSeatForm):
             form.offer_predecessors(succession.map_predecessors(session, values))
             succession.make_room(session, require_actor(), values, form.predecessor_id.data)
         return service(session, actor=require_actor(), values=values, **arguments)
@@ -432,7 +460,7 @@ def _suggest_last_day(place: _Place) -> date | None:
     day = clock.today()
     current_seats = seat_queries.list_seats_on(db.session(), body_id=place.body.id, day=day)
     days = [row.valid_to for row in current_seats if row.valid_to]
-    return max(days) if days else domain.compute_term(day, settings_queries.get_charter(db.session())).last_day
+    return max(days) if days else compute_term(day, settings_queries.get_charter(db.session())).last_day
 
 
 @pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=GET_POST)
@@ -463,7 +491,7 @@ def add_paragraph_pattern() -> ViewResponse:
     """Add a pattern, or only show how it would read."""
     form = _build_pattern_form()
     if form.validate_on_submit():
-        pattern = domain.parse_typed_pattern(form.pattern.data or "")
+        pattern = number_patterns.parse_typed_pattern(form.pattern.data or "")
         if request.form.get("do") == "show":
             return _render_patterns(form, preview=_preview_pattern(form, pattern))
         if form.run_service(
@@ -487,21 +515,21 @@ def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
     return _render_patterns(form)
 
 
-def _build_pattern_form() -> forms.ParagraphPatternForm:
+def _build_pattern_form() -> ParagraphPatternForm:
     bodies = queries.list_bodies(db.session(), clock.today())
-    return forms.ParagraphPatternForm.for_bodies([(body.id, body.name) for body in bodies], clock.today().year)
+    return ParagraphPatternForm.for_bodies([(body.id, body.name) for body in bodies], clock.today().year)
 
 
-def _preview_pattern(form: forms.ParagraphPatternForm, pattern: str) -> str:
+def _preview_pattern(form: ParagraphPatternForm, pattern: str) -> str:
     """Format an example § number; on an invalid pattern, add a form error and return ""."""
     with form.catch_domain_errors():
-        domain.check_pattern("pattern", pattern)
+        number_patterns.check_pattern("pattern", pattern)
     if form.summary_errors:
         return ""
-    return domain.fill_pattern(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
+    return number_patterns.fill_pattern(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
 
 
-def _render_patterns(form: forms.ParagraphPatternForm, preview: str = "") -> ViewResponse:
+def _render_patterns(form: ParagraphPatternForm, preview: str = "") -> ViewResponse:
     session = db.session()
     charter = settings_queries.get_charter(session)
     names = {body.id: body.name for body in queries.list_bodies(session)}
@@ -525,6 +553,6 @@ def _render_patterns(form: forms.ParagraphPatternForm, preview: str = "") -> Vie
 
 def _build_pattern_row(pattern: str, year: int) -> dict[str, Any]:
     return {
-        "pattern": domain.format_pattern_for_display(pattern),
-        "example": domain.fill_pattern(pattern, _EXAMPLE, year),
+        "pattern": number_patterns.format_pattern_for_display(pattern),
+        "example": number_patterns.fill_pattern(pattern, _EXAMPLE, year),
     }

@@ -7,7 +7,8 @@ from flask import request
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries
-from app.association.organisation.domain import MANAGE_ASSOCIATION, compute_term
+from app.association.organisation.domain.charter import compute_term
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.domain.terms import suggest_first_day
 from app.association.organisation.forms.terms import TermForm
 from app.association.organisation.queries import settings as settings_queries

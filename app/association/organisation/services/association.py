@@ -6,8 +6,10 @@ from dataclasses import asdict, dataclass, replace
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import PersonFacts, create_first_login
-from app.association.organisation import domain, models, queries
+from app.association.organisation import models, queries
 from app.association.organisation.domain import settings
+from app.association.organisation.domain.bodies import BodyKind, PartyType
+from app.association.organisation.domain.charter import Charter, diff_from_defaults
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import normalize_organisation_number
 from app.association.organisation.queries import settings as settings_queries
@@ -20,7 +22,7 @@ from app.association.organisation.services.numbering import (
     set_next_numbers,
 )
 from app.association.organisation.services.seats import SeatValues, add_seat
-from app.association.register.domain import check_case_pattern
+from app.association.register.domain.case_numbers import check_case_pattern
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -59,7 +61,7 @@ def set_up(
     session: Session,
     *,
     facts: AssociationFacts,
-    members: Sequence[tuple[str, domain.PartyType]],
+    members: Sequence[tuple[str, PartyType]],
     board_name: str,
     director: PersonFacts,
     password: str,
@@ -89,7 +91,7 @@ def set_up(
         session.merge(models.Setting(name="appeal_court", value=appeal_court, changed_at=clock.now()))
     for name, party_type in members:
         add_member(session, actor=actor, name=name, party_type=party_type)
-    add_body(session, actor=actor, name=board_name, kind=domain.BodyKind.BOARD)
+    add_body(session, actor=actor, name=board_name, kind=BodyKind.BOARD)
     add_notice_board(session, actor=actor, name="Digital anslagstavla", place="Förbundets webbplats", digital=True)
     values = SeatValues(user.person_id, Role.DIRECTOR, valid_from=clock.today())
     add_seat(session, actor=actor, values=values)
@@ -118,7 +120,7 @@ def edit_association(session: Session, *, actor: Actor, version: int, facts: Ass
         _record_audit(session, actor, association, "edit", "ändrade förbundets uppgifter", **changes)
 
 
-def change_settings(session: Session, *, actor: Actor | None, charter: domain.Charter) -> None:
+def change_settings(session: Session, *, actor: Actor | None, charter: Charter) -> None:
     """Save the association's settings; only those that differ from defaults are stored.
 
     Raises:
@@ -131,7 +133,7 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     if not changes:
         return
     follow_setting(session, charter)  # records a changed number of seats on the board
-    overrides = domain.diff_from_defaults(charter)
+    overrides = diff_from_defaults(charter)
     for row in settings_queries.list_stored_settings(session):
         if row.name not in overrides:
             session.delete(row)

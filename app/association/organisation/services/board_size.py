@@ -12,8 +12,8 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.organisation import models, queries
-from app.association.organisation.domain import Charter
 from app.association.organisation.domain.board_size import BoardRegister, Confirmation
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.domain.settings import SETTINGS
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock

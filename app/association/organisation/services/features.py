@@ -5,7 +5,7 @@ from collections.abc import Set as AbstractSet
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.domain.features import check_features, list_labels
 from app.association.organisation.services.members import add_body
 from app.kernel.core.actor import Actor

@@ -5,7 +5,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import domain, models, queries
+from app.association.organisation import models, queries
+from app.association.organisation.domain.bodies import PARTIES_WITH_BOARD, BodyKind, PartyType
 from app.association.organisation.domain.seats import normalize_organisation_number
 from app.association.organisation.services.changes import apply_changes, require_unique_name
 from app.association.organisation.services.notice_boards import build_board_name, set_member_board
@@ -21,7 +22,7 @@ def add_member(
     *,
     actor: Actor | None,
     name: str,
-    party_type: domain.PartyType,
+    party_type: PartyType,
     outside_region: bool = False,
     joined_on: date | None = None,
 ) -> models.MemberOrganisation:
@@ -40,14 +41,14 @@ def add_member(
     _record_audit(session, actor, member, "add_member", f"lade till medlemmen {name}")
     # If a notice board already has the name, it may or may not be this member's, so the office is asked instead.
     board_names = {board.name.casefold() for board in queries.list_notice_boards(session)}
-    if party_type in domain.PARTIES_WITH_BOARD and build_board_name(member).casefold() not in board_names:
+    if party_type in PARTIES_WITH_BOARD and build_board_name(member).casefold() not in board_names:
         set_member_board(session, actor=actor, member_id=member.id)
     return member
 
 
-def _check_outside_region(party_type: domain.PartyType, *, outside_region: bool) -> None:
+def _check_outside_region(party_type: PartyType, *, outside_region: bool) -> None:
     """Only a kommun can be outside every region, as Gotland is."""
-    if outside_region and party_type is not domain.PartyType.MUNICIPALITY:
+    if outside_region and party_type is not PartyType.MUNICIPALITY:
         raise DomainError("association.outside_region_kind", field="outside_region")
 
 
@@ -57,7 +58,7 @@ def edit_member(
     actor: Actor,
     member_id: int,
     name: str,
-    party_type: domain.PartyType,
+    party_type: PartyType,
     joined_on: date | None,
     left_on: date | None,
     outside_region: bool = False,
@@ -89,10 +90,10 @@ def order_members(session: Session, *, actor: Actor, order: Sequence[int]) -> No
     _record_audit(session, actor, association, "order_members", "ändrade medlemmarnas ordning")
 
 
-def add_body(session: Session, *, actor: Actor | None, name: str, kind: domain.BodyKind) -> models.Body:
+def add_body(session: Session, *, actor: Actor | None, name: str, kind: BodyKind) -> models.Body:
     """Add a body; raises DomainError for a name that is taken or a second board."""
     require_unique_name(session, models.Body, name, "association.body_exists")
-    if kind is domain.BodyKind.BOARD and any(other.kind is kind for other in queries.list_bodies(session)):
+    if kind is BodyKind.BOARD and any(other.kind is kind for other in queries.list_bodies(session)):
         raise DomainError("association.one_board", field="kind")
     body = models.Body(name=name, kind=kind)
     session.add(body)
@@ -101,7 +102,7 @@ def add_body(session: Session, *, actor: Actor | None, name: str, kind: domain.B
 
 
 def edit_body(
-    session: Session, *, actor: Actor, body_id: int, name: str, kind: domain.BodyKind, ended_on: date | None
+    session: Session, *, actor: Actor, body_id: int, name: str, kind: BodyKind, ended_on: date | None
 ) -> None:
     """Change a body. There is always exactly one board.
 
@@ -110,9 +111,9 @@ def edit_body(
     """
     body = queries.get_body(session, body_id)
     require_unique_name(session, models.Body, name, "association.body_exists", body_id)
-    if body.kind is domain.BodyKind.BOARD and (kind is not body.kind or ended_on is not None):
+    if body.kind is BodyKind.BOARD and (kind is not body.kind or ended_on is not None):
         raise DomainError("association.board_kept")
-    if body.kind is not domain.BodyKind.BOARD and kind is domain.BodyKind.BOARD:
+    if body.kind is not BodyKind.BOARD and kind is BodyKind.BOARD:
         raise DomainError("association.one_board", field="kind")
     before = apply_changes(body, {"name": name, "kind": kind, "ended_on": ended_on})
     _record_audit(session, actor, body, "edit_body", f"ändrade {name}", before=before)

@@ -7,7 +7,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import domain, models, queries
+from app.association.organisation import models, queries
+from app.association.organisation.domain import bodies
 from app.association.organisation.services.changes import apply_changes, require_unique_name
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -84,7 +85,7 @@ def _check_board_member(
         raise DomainError("association.board_member_digital", field=field)
     if ended_on is not None:
         return
-    if member.party_type not in domain.PARTIES_WITH_BOARD:
+    if member.party_type not in bodies.PARTIES_WITH_BOARD:
         raise DomainError("association.board_member_kind", field=field)
     for other in queries.list_notice_boards(session, date.max):  # the boards with no last day
         if other.member_organisation_id == member_id and other.id != board_id:
@@ -92,7 +93,7 @@ def _check_board_member(
 
 
 def build_board_name(member: models.MemberOrganisation) -> str:
-    return f"{domain.format_genitive(member.name)} anslagstavla"
+    return f"{bodies.format_genitive(member.name)} anslagstavla"
 
 
 def set_member_board(
@@ -105,7 +106,7 @@ def set_member_board(
             session,
             actor=actor,
             name=build_board_name(member),
-            place=f"{domain.format_genitive(member.name)} webbplats",
+            place=f"{bodies.format_genitive(member.name)} webbplats",
             digital=False,
             member_organisation_id=member_id,
             registrar_email=registrar_email,

@@ -8,8 +8,10 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import domain, models, queries
-from app.association.organisation.domain import Series, parse_pattern_fields
+from app.association.organisation import models, queries
+from app.association.organisation.domain import number_patterns
+from app.association.organisation.domain.charter import Charter
+from app.association.organisation.domain.number_patterns import Series, parse_pattern_fields
 from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core.actor import Actor
@@ -41,15 +43,17 @@ def add_paragraph_pattern(
             ``association.year_out_of_range``, ``association.pattern_exists``,
             ``association.numbers_given``.
     """
-    domain.check_pattern("pattern", pattern)
+    number_patterns.check_pattern("pattern", pattern)
     if not FIRST_YEAR <= from_year <= LAST_YEAR:
         raise DomainError("association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR)
     body = queries.get_body(session, body_id)
     stored = settings_queries.get_charter(session).paragraph_patterns
     if any((existing.body_id, existing.from_year) == (body_id, from_year) for existing in stored):
         raise DomainError("association.pattern_exists", field="from_year", body=body.name, year=from_year)
-    new_pattern = domain.BodyPattern(body_id, from_year, pattern)
-    if affected_series := domain.list_reformatted_series(stored, [*stored, new_pattern], list_numbered_series(session)):
+    new_pattern = number_patterns.BodyPattern(body_id, from_year, pattern)
+    if affected_series := number_patterns.list_reformatted_series(
+        stored, [*stored, new_pattern], list_numbered_series(session)
+    ):
         _, year = affected_series[-1]
         raise DomainError("association.numbers_given", field="from_year", body=body.name, year=year, first=year + 1)
     row = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
@@ -69,7 +73,7 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
     body = queries.get_body(session, row.body_id)
     stored = settings_queries.get_charter(session).paragraph_patterns
     remaining = [pattern for pattern in stored if pattern.id != row.id]
-    if affected_series := domain.list_reformatted_series(stored, remaining, list_numbered_series(session)):
+    if affected_series := number_patterns.list_reformatted_series(stored, remaining, list_numbered_series(session)):
         _, year = affected_series[0]
         raise DomainError("association.pattern_in_use", body=body.name, year=year)
     sentence = f"tog bort {_describe_pattern(row)} för {body.name}"
@@ -78,7 +82,7 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
     session.delete(row)
 
 
-def check_default_pattern_change(session: Session, charter: domain.Charter) -> None:
+def check_default_pattern_change(session: Session, charter: Charter) -> None:
     """Reject a change of the default § pattern once it has been used (NUM).
 
     Raises:
@@ -91,7 +95,7 @@ def check_default_pattern_change(session: Session, charter: domain.Charter) -> N
     numbered_by_default = [
         (body_id, year)
         for body_id, year in list_numbered_series(session)
-        if domain.find_body_pattern(current.paragraph_patterns, body_id, year) is None
+        if number_patterns.find_body_pattern(current.paragraph_patterns, body_id, year) is None
     ]
     if numbered_by_default:
         body_id, year = numbered_by_default[-1]
@@ -104,7 +108,7 @@ def check_default_pattern_change(session: Session, charter: domain.Charter) -> N
 
 
 def _describe_pattern(row: models.ParagraphPattern) -> str:
-    return f"mönstret {domain.fill_pattern(row.pattern, '1', row.from_year)} från {row.from_year}"
+    return f"mönstret {number_patterns.fill_pattern(row.pattern, '1', row.from_year)} från {row.from_year}"
 
 
 number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook()

@@ -10,7 +10,8 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
-from app.association.organisation.domain import compute_term, offices
+from app.association.organisation.domain import offices
+from app.association.organisation.domain.charter import compute_term
 from app.association.organisation.domain.offices import Office, Period
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

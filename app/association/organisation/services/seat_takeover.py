@@ -7,8 +7,8 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.organisation import models, queries
-from app.association.organisation.domain import compute_term
 from app.association.organisation.domain.board_size import ONE_DAY
+from app.association.organisation.domain.charter import compute_term
 from app.association.organisation.domain.seat_takeover import list_entitled_substitutes
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

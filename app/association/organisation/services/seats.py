@@ -13,8 +13,9 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.person_lookup import find_or_create_person
-from app.association.organisation import domain, models, queries
+from app.association.organisation import models, queries
 from app.association.organisation.domain import staff_warnings
+from app.association.organisation.domain.bodies import ROLE_WORDS, ROLES_IN, ROLES_OUTSIDE, BodyKind
 from app.association.organisation.domain.seats import SeatFacts, check_seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.changes import apply_changes
@@ -169,7 +170,7 @@ def _announce_change(session: Session, actor: Actor | None, seat: models.Seat) -
 
 
 def _describe_seat(session: Session, values: SeatValues) -> str:
-    role = domain.ROLE_WORDS[values.role]
+    role = ROLE_WORDS[values.role]
     return f"{role} i {queries.get_body(session, values.body_id).name}" if values.body_id else role
 
 
@@ -179,12 +180,12 @@ def _validate_seat(session: Session, values: SeatValues, *, seat_id: int | None)
     if values.body_id is None:
         others = seat_queries.list_seats_outside_bodies(session)
         others = [row for row in others if row.role is values.role]
-        _require_allowed_role(values.role, domain.ROLES_OUTSIDE, "förbundet")
+        _require_allowed_role(values.role, ROLES_OUTSIDE, "förbundet")
     else:
         body = queries.get_body(session, values.body_id)
         others = seat_queries.list_body_seats(session, body_id=body.id)
-        _require_allowed_role(values.role, domain.ROLES_IN[body.kind], body.name)
-        if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
+        _require_allowed_role(values.role, ROLES_IN[body.kind], body.name)
+        if body.kind is BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")
     new_seat = db.from_row(SeatFacts, values, name=person.name, member_organisation=None)
     check_seat(new_seat, [row for row in others if row.id != seat_id])

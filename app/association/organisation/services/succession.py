@@ -5,8 +5,9 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
-from app.association.organisation.domain import REGULAR_SEATS, compute_term
 from app.association.organisation.domain.board_size import ONE_DAY
+from app.association.organisation.domain.bodies import REGULAR_SEATS
+from app.association.organisation.domain.charter import compute_term
 from app.association.organisation.domain.offices import Period, covers
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services import PersonFacts, person_lookup
 from app.association.organisation import models, queries
-from app.association.organisation.domain import COMMITTEES, ROLE_WORDS, terms
+from app.association.organisation.domain import terms
+from app.association.organisation.domain.bodies import COMMITTEES, ROLE_WORDS
 from app.association.organisation.domain.seats import MOST_HOLDERS
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

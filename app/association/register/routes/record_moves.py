@@ -2,7 +2,8 @@
 
 from flask import request
 
-from app.association.register import domain, queries
+from app.association.register import queries
+from app.association.register.domain.permissions import KEEP_REGISTER
 from app.association.register.forms import OtherCaseForm
 from app.association.register.routes import pages, read_withdrawal_choice
 from app.association.register.services import readers, record_moves
@@ -13,7 +14,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 
 
 @pages.route("/<int:case_id>/handling/<int:serial>/flytta", methods=GET_POST)
-@requires(domain.KEEP_REGISTER)
+@requires(KEEP_REGISTER)
 def move_record(case_id: int, serial: int) -> ViewResponse:
     """Move a record to another case."""
     session, obstacle = db.session(), ""
@@ -51,7 +52,7 @@ def _redirect_after_move(number: str, case_id: int) -> ViewResponse:
 
 
 @pages.route("/<int:case_id>/hanvisa", methods=GET_POST)
-@requires(domain.KEEP_REGISTER)
+@requires(KEEP_REGISTER)
 def link_case(case_id: int) -> ViewResponse:
     """Refer to another case."""
     case = queries.get_case(db.session(), case_id)
@@ -64,7 +65,7 @@ def link_case(case_id: int) -> ViewResponse:
 
 
 @pages.post("/<int:case_id>/hanvisa/ta-bort")
-@requires(domain.KEEP_REGISTER)
+@requires(KEEP_REGISTER)
 def unlink_case(case_id: int) -> ViewResponse:
     """Remove a reference from both cases."""
     linked = queries.list_linked_cases(db.session(), queries.get_case(db.session(), case_id).id)

@@ -9,7 +9,17 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register import domain, queries
+from app.association.register import queries
+from app.association.register.domain import case_numbers, change_log
+from app.association.register.domain.records import (
+    CASE_MACHINE,
+    CaseEvent,
+    CaseState,
+    EarlierCase,
+    RecordFacts,
+    check_record,
+    propose_heading,
+)
 from app.association.register.models import Case, Record
 from app.association.register.services.followers import records_ended
 from app.association.register.services.records import add_record, build_record_counter_name
@@ -19,7 +29,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, counters, db, edit_conflicts, secrecy
 
 _record_audit = audit_log.Recorder("registry")
-_transition = audit_log.Transitioner(domain.CASE_MACHINE)
+_transition = audit_log.Transitioner(CASE_MACHINE)
 _LABELS = {"heading": "Ärendemening", "counterpart": "Avsändare eller mottagare", "responsible_id": "Ansvarig"}
 
 
@@ -62,21 +72,21 @@ def adopt_case(
     if queries.find_case(session, number) is not None:
         raise DomainError("registry.number_taken", field="number", number=number)
     pattern = settings_queries.get_charter(session).case_pattern
-    if parsed := domain.parse_case_number(pattern, number):
+    if parsed := case_numbers.parse_case_number(pattern, number):
         year, serial = parsed
-        counters.continue_from(session, domain.build_counter_name(year), serial)
+        counters.continue_from(session, case_numbers.build_counter_name(year), serial)
     case = Case(number=number, heading=heading, counterpart=counterpart, opened_on=opened_on)
     return _add_case(session, actor, case)
 
 
-def check_earlier_case(case: domain.EarlierCase) -> None:
+def check_earlier_case(case: EarlierCase) -> None:
     """Raise the DomainError that :func:`adopt_cases` would raise for a heading or a record."""
     _check_heading(case.heading)
     for facts in case.records:
-        domain.check_record(facts, today=clock.today())
+        check_record(facts, today=clock.today())
 
 
-def adopt_cases(session: Session, *, actor: Actor | None, cases: Sequence[domain.EarlierCase]) -> list[Case]:
+def adopt_cases(session: Session, *, actor: Actor | None, cases: Sequence[EarlierCase]) -> list[Case]:
     """Open cases of another register with their records, in a few statements for them all.
 
     Raises:
@@ -97,24 +107,24 @@ def adopt_cases(session: Session, *, actor: Actor | None, cases: Sequence[domain
     counters.start_series(session, last_record_serials)
     highest_serial_by_year = dict(sorted(_parse_serials(session, adopted)))  # each year's last pair wins
     for year, serial in highest_serial_by_year.items():
-        counters.continue_from(session, domain.build_counter_name(year), serial)
+        counters.continue_from(session, case_numbers.build_counter_name(year), serial)
     return adopted
 
 
-def _add_earlier_case(session: Session, actor: Actor | None, earlier: domain.EarlierCase) -> Case:
+def _add_earlier_case(session: Session, actor: Actor | None, earlier: EarlierCase) -> Case:
     """Add an imported case with its records, closing it if it was closed."""
     case = Case(
         number=earlier.number,
         heading=earlier.heading,
         counterpart=earlier.counterpart,
         opened_on=earlier.opened_on,
-        state=domain.CaseState.OPEN,
+        state=CaseState.OPEN,
     )
     _add_case(session, actor, case)
     closed = f", där det avslutades {earlier.closed_on}" if earlier.closed_on else ""
     _record_audit(session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}")
     if earlier.is_closed or earlier.closed_on:
-        _transition(session, actor, case, domain.CaseEvent.CLOSE, "avslutade ärendet")
+        _transition(session, actor, case, CaseEvent.CLOSE, "avslutade ärendet")
     for serial, facts in enumerate(earlier.records, start=1):
         add_record(session, actor, case, facts, (), moved_in=True, serial=serial)
     return case
@@ -136,8 +146,8 @@ def _allocate_case_number(session: Session, year: int) -> str:
     """Take numbers from the year's locked counter until one is free (rule O9)."""
     pattern = settings_queries.get_charter(session).case_pattern
     while True:
-        serial = counters.allocate(session, domain.build_counter_name(year))
-        number = domain.format_case_number(pattern, year=year, serial=serial)
+        serial = counters.allocate(session, case_numbers.build_counter_name(year))
+        number = case_numbers.format_case_number(pattern, year=year, serial=serial)
         # A number may have come in from another register, or by an earlier pattern.
         if queries.find_case(session, number) is None:
             return number
@@ -148,9 +158,13 @@ def list_case_series(session: Session, year: int) -> list[NumberSeries]:
     pattern = settings_queries.get_charter(session).case_pattern
 
     def format_number(serial: int) -> str:
-        return domain.format_case_number(pattern, year=year, serial=serial)
+        return case_numbers.format_case_number(pattern, year=year, serial=serial)
 
-    return [NumberSeries(domain.build_counter_name(year), Numbered.CASES, "Nästa löpnummer för ärenden", format_number)]
+    return [
+        NumberSeries(
+            case_numbers.build_counter_name(year), Numbered.CASES, "Nästa löpnummer för ärenden", format_number
+        )
+    ]
 
 
 def edit_case(
@@ -176,7 +190,7 @@ def edit_case(
     new_values = {"heading": heading.strip(), "counterpart": counterpart.strip(), "responsible_id": responsible}
     old_responsible = case.responsible.name if case.responsible else ""
     old_values = {"heading": case.heading, "counterpart": case.counterpart, "responsible_id": old_responsible}
-    changed = domain.diff_fields(old_values, new_values)
+    changed = change_log.diff_fields(old_values, new_values)
     values = {**new_values, "responsible_id": responsible_id}
     labels = {name: _LABELS[name] for name in ("heading", "counterpart")}
     if not edit_conflicts.save(session, case, values, version=version, labels=labels):
@@ -208,13 +222,13 @@ def follow_source(
     )
 
 
-def follow_first_record(session: Session, actor: Actor | None, record: Record, former: domain.RecordFacts) -> None:
+def follow_first_record(session: Session, actor: Actor | None, record: Record, former: RecordFacts) -> None:
     """Let a case's heading and counterpart follow its corrected first record, each unless somebody has changed it."""
     case = record.case
     if record.serial != 1 or (secrecy.list_grounds(session, record) and not secrecy.list_grounds(session, case)):
         return  # a secret record's words must not reach an open case
-    old = former.content if case.heading == former.content else domain.propose_heading(former)
-    new = domain.propose_heading(db.from_row(domain.RecordFacts, record))
+    old = former.content if case.heading == former.content else propose_heading(former)
+    new = propose_heading(db.from_row(RecordFacts, record))
     follow_source(session, actor, case, heading=(old, new), counterpart=(former.counterpart, record.counterpart))
 
 
@@ -224,7 +238,7 @@ def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     Raises:
         DomainError: when it is closed already.
     """
-    _transition(session, actor, queries.get_case(session, case_id), domain.CaseEvent.CLOSE, "avslutade ärendet")
+    _transition(session, actor, queries.get_case(session, case_id), CaseEvent.CLOSE, "avslutade ärendet")
 
 
 def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
@@ -233,7 +247,7 @@ def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     Raises:
         DomainError: when it is open already.
     """
-    _transition(session, actor, queries.get_case(session, case_id), domain.CaseEvent.REOPEN, "öppnade ärendet igen")
+    _transition(session, actor, queries.get_case(session, case_id), CaseEvent.REOPEN, "öppnade ärendet igen")
 
 
 def void_imported(
@@ -257,13 +271,13 @@ def void_imported(
             sentence = f"makulerade den importerade handlingen {record.number}"
             _record_audit(session, actor, record.case, "strike", sentence)
         for case in cases:
-            case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
+            case.struck_at, case.state = clock.now(), CaseState.CLOSED
             sentence = f"makulerade det importerade ärendet {case.number}"
             _record_audit(session, actor, case, "strike", sentence)
     records_ended(session, actor, record_ids)  # a hook, for packages that refer to the records
     for year in sorted({year for year, _ in _parse_serials(session, cases)}):
         counters.release_imported(
-            session, domain.build_counter_name(year), partial(_find_highest_serial, session, year)
+            session, case_numbers.build_counter_name(year), partial(_find_highest_serial, session, year)
         )
 
 
@@ -271,7 +285,8 @@ def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, i
     """Return (year, serial) for the case numbers that match the association's pattern or look like another's."""
     pattern = settings_queries.get_charter(session).case_pattern
     parsed = (
-        domain.parse_case_number(pattern, case.number) or domain.parse_foreign_number(case.number, case.opened_on.year)
+        case_numbers.parse_case_number(pattern, case.number)
+        or case_numbers.parse_foreign_number(case.number, case.opened_on.year)
         for case in cases
     )
     return [(number[0], number[1]) for number in parsed if number]

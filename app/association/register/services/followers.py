@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import RecordFacts
+from app.association.register.domain.records import RecordFacts
 from app.association.register.models import Record
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook, QuestionHook

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import Select, select
 
 from app.association.organisation.services.duties import Duty, SoleHolder
-from app.association.register.domain import CaseState
+from app.association.register.domain.records import CaseState
 from app.association.register.models import Case
 from app.kernel.core.panels import PanelLink
 

@@ -2,7 +2,8 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.register import domain, queries
+from app.association.register import queries
+from app.association.register.domain import records
 from app.association.register.models import Case, Record
 from app.association.register.services import readers
 from app.association.register.services.hooks import keep_minutes_published, unpublish_minutes
@@ -18,7 +19,7 @@ def mark_case(
     *,
     actor: Actor | None,
     case_id: int,
-    mark: domain.Confidentiality,
+    mark: records.Confidentiality,
     serial: int | None = None,
     unpublish: bool = False,
     keep_published: bool = False,
@@ -33,7 +34,7 @@ def mark_case(
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
     """
     case, marked, label = _get_mark_target(session, case_id, serial)
-    domain.check_confidentiality(mark, today=clock.today())
+    records.check_confidentiality(mark, today=clock.today())
     if withdrawals:
         readers.withdraw(session, actor, marked, withdrawals)
     ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}

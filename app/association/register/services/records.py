@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register import domain, queries
+from app.association.register import queries
+from app.association.register.domain import change_log, records
 from app.association.register.models import Case, Record, RecordFile
 from app.association.register.services.followers import FormerRecord, record_changed, record_corrected
 from app.documents.files import services as files
@@ -44,7 +45,7 @@ def register_record(
     actor: Actor | None,
     case_id: int,
     content: str,
-    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
+    direction: records.RecordDirection = records.RecordDirection.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
     file_version_ids: Sequence[int] = (),
@@ -61,8 +62,8 @@ def register_record(
         NotFound: when there is no such case.
     """
     today = clock.today()
-    facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
-    domain.check_record(facts, today=today)
+    facts = records.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
+    records.check_record(facts, today=today)
     case = queries.get_case(session, case_id)
     return add_record(session, actor, case, facts, file_version_ids, moved_in=moved_in, is_public=is_public)
 
@@ -78,7 +79,7 @@ def register_document(
     content: str,
     after: FileVersion | None = None,
     mark: Mark | None = None,
-    direction: domain.RecordDirection = domain.RecordDirection.INTERNAL,
+    direction: records.RecordDirection = records.RecordDirection.INTERNAL,
     counterpart: str = "",
     is_public: bool = False,
 ) -> FileVersion:
@@ -101,7 +102,7 @@ def add_record(
     session: Session,
     actor: Actor | None,
     case: Case,
-    facts: domain.RecordFacts,
+    facts: records.RecordFacts,
     file_ids: Sequence[int],
     *,
     moved_in: bool = False,
@@ -148,7 +149,7 @@ def correct_record(
     actor: Actor | None,
     case_id: int,
     serial: int,
-    facts: domain.RecordFacts,
+    facts: records.RecordFacts,
     approves_title: bool = False,
 ) -> None:
     """Change a record's facts. New content retitles its files, and stays public only with ``approves_title``.
@@ -162,10 +163,10 @@ def correct_record(
     session.refresh(record, with_for_update={"of": Record})
     if record.erased_at is not None:
         raise DomainError("registry.record_erased")
-    domain.check_record(facts, today=clock.today())
-    former, values = db.from_row(domain.RecordFacts, record), asdict(facts)
+    records.check_record(facts, today=clock.today())
+    former, values = db.from_row(records.RecordFacts, record), asdict(facts)
     before = {name: str(getattr(record, name)) for name in values}
-    changes = domain.diff_fields(before, {name: str(value) for name, value in values.items()})
+    changes = change_log.diff_fields(before, {name: str(value) for name, value in values.items()})
     if not changes:
         return
     for name, value in values.items():
@@ -175,7 +176,7 @@ def correct_record(
         _require_open_title(session, record)
         retitle_files(record, before["content"], facts.content)
         record_changed(session, actor, record, FormerRecord(record.id, record.number, before["content"]))
-    fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
+    fields = ", ".join(records.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"
     _record_audit(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
@@ -223,7 +224,7 @@ def register_decision(
         NotFound: when there is no such case.
     """
     content = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
-    facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
+    facts = records.RecordFacts(records.RecordDirection.INTERNAL, meeting_on, body_name, content)
     files = () if file_version_id is None else (file_version_id,)
     record = add_record(session, actor, queries.get_case(session, case_id), facts, files, is_public=True)
     session.flush()

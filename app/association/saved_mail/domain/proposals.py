@@ -8,7 +8,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from app.association.register.domain import RecordDirection, RecordFacts
+from app.association.register.domain.records import RecordDirection, RecordFacts
 from app.kernel.core import clock
 from app.kernel.text.emails import Address, Message, quotations
 from app.kernel.text.sensitive_content import mask_personal_numbers

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
 from app.association.register import queries as register
-from app.association.register.domain import CaseState
+from app.association.register.domain.records import CaseState
 from app.association.register.models import Record, RecordFile
 from app.association.saved_mail.domain.cases import Candidate, NameMatch, match_names
 from app.association.saved_mail.domain.proposals import Office

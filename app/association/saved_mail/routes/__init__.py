@@ -6,7 +6,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 
 from app.association.personal_links.services.revocation import read_message_ahead, read_uploads_ahead
 from app.association.register import queries as register
-from app.association.register.domain import KEEP_REGISTER, READ_REGISTER
+from app.association.register.domain.permissions import KEEP_REGISTER, READ_REGISTER
 from app.association.saved_mail import queries, services
 from app.association.saved_mail.routes.registration import Filing, choose_follow_up, redirect_to_answer
 from app.association.saved_mail.services.follow_ups import FollowUp, list_follow_ups

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.association.bounces import queries as bounces
 from app.association.register import queries as register
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.routes import build_filing_form
 from app.association.saved_mail import services
 from app.association.saved_mail.domain.cases import Candidate, CaseProposal, Lead, extract_our_numbers, propose_case

@@ -12,7 +12,13 @@ from app.association.bounces import services as bounces
 from app.association.organisation import queries as organisation
 from app.association.personal_links.services import replace_returned_links
 from app.association.register import queries as register_queries
-from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts, check_record, propose_heading
+from app.association.register.domain.records import (
+    Confidentiality,
+    RecordDirection,
+    RecordFacts,
+    check_record,
+    propose_heading,
+)
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.bounces.queries import Bounced, list_half_matches
 from app.association.bounces.services import link_bounce
 from app.association.outgoing.queries import find_case_id_of_sent, list_recipients_of_sent
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.saved_mail.domain.proposals import Proposal
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

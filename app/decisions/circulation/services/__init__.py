@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services import entry_links
-from app.association.organisation.domain import format_mid_sentence
-from app.association.register.domain import RecordDirection
+from app.association.organisation.domain.bodies import format_mid_sentence
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.decisions.circulation import domain, queries
 from app.decisions.circulation.domain import Audience, Delivery, Recipient

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 from app.decisions.circulation import queries
 from app.decisions.notice_board.queries import list_attested_versions
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Kind, Verdict, attendees
+from app.decisions.public_minutes.domain import attendees
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.kernel.database import memo, secrecy
 from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.meetings.signing import queries as signing

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.decisions.governing import queries
 from app.decisions.governing.models import GoverningDocument, GoverningVersion
 from app.decisions.own_duties import services as own_duties

@@ -31,7 +31,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.minutes.queries import list_open_treatments
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
+from app.association.register.domain.matters import AgendaMatter, DecisionRecorded, MatterPaper
 from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, TermType, Verdict
 from app.decisions.governing import queries
 from app.decisions.governing.models import GoverningDocument, GoverningVersion

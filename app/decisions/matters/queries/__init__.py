@@ -7,8 +7,8 @@ from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BY_DELEGATE
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.models import Case, RecordFile
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import shared_paragraphs

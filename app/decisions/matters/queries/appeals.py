@@ -23,7 +23,8 @@ from app.decisions.matters.queries.between import map_corrections
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes import queries as minutes

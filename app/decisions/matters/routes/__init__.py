@@ -6,7 +6,7 @@ from datetime import date
 from flask import Blueprint, flash, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.domain import READ_DELEGATED
 from app.decisions.matters import queries

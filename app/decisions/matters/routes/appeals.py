@@ -14,7 +14,7 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register.domain import CasePanel
+from app.association.register.domain.matters import CasePanel
 from app.decisions.matters.domain import READ_RULING, RECORD_APPEAL, AppealCourse, Doubt
 from app.decisions.matters.forms import AppealForm, NewAppealForm
 from app.decisions.matters.models import Appeal

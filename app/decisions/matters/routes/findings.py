@@ -6,7 +6,7 @@ from datetime import date
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.services.hooks import find_funding_case
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters.domain import REVIEW_FINDINGS, FindingKind

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.register import queries as register
-from app.association.register.domain import CasePanel
+from app.association.register.domain.matters import CasePanel
 from app.decisions.matters.domain import RELEASE_RECUSAL
 from app.decisions.matters.forms import ReleaseForm
 from app.decisions.matters.queries.recusals import list_recusals, list_releases

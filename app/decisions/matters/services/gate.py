@@ -9,8 +9,8 @@ Pages call ``check_open`` and ``check_ruling`` first, so that nobody signs a rul
 
 from collections.abc import Sequence
 
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS, Authority, DelegateCorrection, Origin
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.decisions.matters import queries
 from app.decisions.matters.models import SignedRuling

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries.seats import list_entered_seats
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import BETWEEN_MEETINGS, Origin
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.matters import queries

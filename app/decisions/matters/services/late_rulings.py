@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register_queries
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import Origin, Statement
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries

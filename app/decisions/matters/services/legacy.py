@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import list_wordings
 from app.decisions.assignments import queries as assignments

@@ -6,9 +6,9 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import format_mid_sentence
-from app.association.register.domain import AgendaMatter, DecisionRecorded
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.association.register.domain.authority import BETWEEN_MEETINGS
+from app.association.register.domain.matters import AgendaMatter, DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Verdict
 from app.association.register.domain.wording import format_advice
 from app.decisions.matters import queries
@@ -19,7 +19,7 @@ from app.kernel.database import audit_log
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.minutes import queries as minutes
 
 PENDING = frozenset({MatterStage.WAITING, MatterStage.ON_AGENDA})

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.services import hooks as register_hooks
 from app.decisions.matters import queries

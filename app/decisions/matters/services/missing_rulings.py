@@ -17,8 +17,9 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register import queries as register_queries
-from app.association.register.domain import DecisionRecorded, funding_cases
+from app.association.register.domain import funding_cases
 from app.association.register.domain.funding_cases import FundingCase
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries

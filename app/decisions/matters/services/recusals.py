@@ -6,7 +6,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register.domain import RecusalHint
+from app.association.register.domain.matters import RecusalHint
 from app.decisions.matters.models import RecusalRelease
 from app.decisions.matters.queries.recusals import list_recusals, list_releases
 from app.kernel.core import clock

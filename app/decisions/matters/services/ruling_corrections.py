@@ -6,7 +6,7 @@ that the § supports is allowed. It is compared with a second count of the §'s 
 findings of ``klubba audit decisions``.
 """
 
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters.domain import FindingKind
 from app.decisions.matters.queries import evidence, findings

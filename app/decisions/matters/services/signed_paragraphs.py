@@ -11,8 +11,8 @@ A *matter* is what the § decides on: an application, a budget or a document. Fo
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register_queries
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import Origin, SignedCorrection, SignedParagraph
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.matters import queries
 from app.decisions.matters.services import gate

@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from datetime import date
 
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import DelegateRuling, Origin
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage
 from app.association.register.services.hooks import find_funding_case
 from app.decisions.matters import queries
@@ -14,7 +14,7 @@ from app.decisions.matters.services.between import find_delegate_ruling
 from app.decisions.matters.services.matter import Matter
 from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import OptionKind
 

@@ -17,8 +17,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
-from app.decisions.notice_board import domain, queries, services
-from app.decisions.notice_board.services import proofs
+from app.decisions.notice_board import domain, queries
+from app.decisions.notice_board.services import postings, proofs
 from app.decisions.notice_board.services.proofs import Window
 from app.kernel.core import clock, settings
 from app.kernel.core.panels import PanelLink
@@ -194,7 +194,7 @@ def index() -> ViewResponse:
 
 def _map_published_links(session: Session, posting_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map posting ids to links to the published minutes, where there are any."""
-    return dict(services.read_at(session, posting_ids)) if posting_ids else {}
+    return dict(postings.read_at(session, posting_ids)) if posting_ids else {}
 
 
 @notices.get("/flode.xml")
@@ -238,7 +238,7 @@ def show(posting_id: int) -> ViewResponse:
         "decisions/notice_board/notice.html",
         posted_notice=_build_notice_context(notice),
         reading=minutes_link,
-        decisions=services.decided_at(session, posting_id),
+        decisions=postings.decided_at(session, posting_id),
         appeal=settings_queries.get_charter(session).how_to_appeal,
     )
 

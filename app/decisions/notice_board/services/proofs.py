@@ -22,7 +22,7 @@ from urllib.request import ProxyHandler, Request, build_opener
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import ROLE_WORDS
+from app.association.organisation.domain.bodies import ROLE_WORDS
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.services import records as register_records

@@ -6,7 +6,8 @@ Their names could reveal what those §§ were about, so each is proposed for mas
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from app.decisions.public_minutes.domain import Kind, ParagraphGround, Passage, SecrecyFinding, describe_path
+from app.decisions.public_minutes.domain.findings import Kind, ParagraphGround, Passage, SecrecyFinding
+from app.decisions.public_minutes.domain.public_text import describe_path
 from app.meetings.minutes.domain.terms import ROSTER_KEYS
 
 KEY_PREFIX = "attendee:"  # of a finding's key, under which the reviewer's decision on it is stored

@@ -4,7 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from app.decisions.public_minutes.domain import Decision, Kind, Passage, SecrecyFinding, Verdict, masking
+from app.decisions.public_minutes.domain import masking
+from app.decisions.public_minutes.domain.findings import Decision, Kind, Passage, SecrecyFinding, Verdict
 
 
 class Copy(NamedTuple):

@@ -11,9 +11,10 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import Any
 
-from app.decisions.public_minutes import domain
-from app.decisions.public_minutes.domain import (
-    Data,
+from app.decisions.public_minutes.domain import attendees, public_text
+from app.decisions.public_minutes.domain.findings import (
+    KIND_WORDS,
+    MASK,
     Decision,
     Kind,
     MarkedName,
@@ -21,8 +22,10 @@ from app.decisions.public_minutes.domain import (
     Passage,
     SecrecyFinding,
     Verdict,
-    attendees,
+    explain_mask,
+    format_mask,
 )
+from app.decisions.public_minutes.domain.public_text import Data
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive_content import compile_names, personal_number_spans
 from app.meetings.agenda.domain.items.reported_records import is_citation
@@ -66,7 +69,7 @@ def list_findings(
         *find_names(snapshot, names),
         *secret_annexes,
     ]
-    order = {path: index for index, (path, _) in enumerate(domain.iter_texts(snapshot))}
+    order = {path: index for index, (path, _) in enumerate(public_text.iter_texts(snapshot))}
     return sorted(
         unsorted,
         key=lambda finding: (
@@ -89,14 +92,14 @@ def list_remaining_personal_numbers(snapshot: Mapping[str, Any], decisions: Iter
         if decision.kind is Kind.PERSONAL_NUMBER and decision.verdict is Verdict.STAND
     )
     return [
-        domain.describe_path(snapshot, path)
-        for path, text in domain.iter_texts(snapshot)
+        public_text.describe_path(snapshot, path)
+        for path, text in public_text.iter_texts(snapshot)
         if len(personal_number_spans(text)) > cleared_counts[path]
     ]
 
 
 def _iter_pattern_findings(snapshot: Mapping[str, Any]) -> Iterator[SecrecyFinding]:
-    for path, text in domain.iter_texts(snapshot):
+    for path, text in public_text.iter_texts(snapshot):
         for kind, span in find_sensitive_spans(text):
             yield build_finding(snapshot, path, text, kind, span)
 
@@ -107,7 +110,7 @@ def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list
     for marked in names:
         pattern = compile_names([marked.name])
         ground = _describe_register_mark(marked.case_number, {marked.case_number: [marked.provision]})
-        for path, text in domain.iter_texts(snapshot):
+        for path, text in public_text.iter_texts(snapshot):
             place = Passage(path).place
             if place is None or snapshot["paragrafer"][place]["dnr"] != marked.case_number:
                 for match in pattern.finditer(text):
@@ -135,7 +138,7 @@ def build_finding(snapshot: Mapping[str, Any], path: str, text: str, kind: Kind,
         f"{kind}:{path}:{start}-{end}",
         kind,
         Passage(path, start, end),
-        domain.describe_path(snapshot, path),
+        public_text.describe_path(snapshot, path),
         ("…" if start > _CONTEXT else "") + text[max(0, start - _CONTEXT) : start],
         text[start:end],
         text[end : end + _CONTEXT] + ("…" if end + _CONTEXT < len(text) else ""),
@@ -184,7 +187,7 @@ def _iter_confidential_findings(
             named = (ground.provision for ground in own if ground.mark_table != _PARAGRAPH)
             provisions = [*marks.get(paragraph["dnr"], ()), *named]
             path = f"paragrafer.{place}"
-            yield _build_confidential_finding(path, domain.describe_path(snapshot, path), grounds, provisions)
+            yield _build_confidential_finding(path, public_text.describe_path(snapshot, path), grounds, provisions)
 
 
 def _describe_ground(ground: ParagraphGround, *, is_registered: bool) -> str:
@@ -231,13 +234,13 @@ def reword_record_marks(findings: Iterable[SecrecyFinding], marks: Marks) -> lis
 
 def _iter_secrecy_grounds(paragraph: Mapping[str, Any]) -> Iterator[str]:
     """Yield what in the text of the § speaks of secrecy."""
-    for path, text in domain.iter_texts(paragraph):
+    for path, text in public_text.iter_texts(paragraph):
         if _CLOSED.search(text):
             yield _CLOSED_DOORS
         secret = _SECRET.search(text)
         if secret:
-            part = domain.get_path_part(f"paragrafer.0.{path}")
-            yield f"Texten nämner ”{secret[0]}” ({domain.FIELD_WORDS[part].lower()})."
+            part = public_text.get_path_part(f"paragrafer.0.{path}")
+            yield f"Texten nämner ”{secret[0]}” ({public_text.FIELD_WORDS[part].lower()})."
 
 
 _NO_REASON = {Kind.CONFIDENTIALITY: "disclosure.no_trial", Kind.PERSONAL_NUMBER: "disclosure.no_other_number"}
@@ -311,15 +314,15 @@ def _search_passages(snapshot: Mapping[str, Any], place: int | None, part: str, 
     pattern = r"\s+".join(map(re.escape, text.split()))
     return [
         Passage(path, *hit.span())
-        for path, whole in domain.iter_texts(snapshot)
-        if Passage(path).place == place and part in {"", domain.get_path_part(path)}
+        for path, whole in public_text.iter_texts(snapshot)
+        if Passage(path).place == place and part in {"", public_text.get_path_part(path)}
         for hit in re.finditer(pattern, whole)
     ]
 
 
 def iter_correction_masks(snapshot: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Decision]:
     """Yield the same masks in the rättelser of their §§, which quote them and come later."""
-    texts = dict(domain.iter_texts(snapshot))
+    texts = dict(public_text.iter_texts(snapshot))
     for mask in masks:
         if words := texts.get(mask.passage.path, "")[mask.passage.start : mask.passage.end].strip():
             for passage in _search_passages(snapshot, mask.passage.place, "rattelser", words):
@@ -366,7 +369,7 @@ def _merge_masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
         if masks and start < masks[-1][1]:
             masks[-1] = (masks[-1][0], max(masks[-1][1], end), masks[-1][2])
         else:
-            masks.append((start, end, domain.format_mask(decision.kind, decision.provision)))
+            masks.append((start, end, format_mask(decision.kind, decision.provision)))
     return masks
 
 
@@ -389,15 +392,15 @@ def _shift_style(masks: Sequence[tuple[int, int, str]], style: Data) -> Data:
 
 def _mask_paragraph(paragraph: Data, decision: Decision) -> None:
     """Mask a whole secret § in place, leaving only its number and case number."""
-    word = domain.format_mask(decision.kind, decision.provision)
-    paragraph.update(dict.fromkeys(domain.PARAGRAPH_WORDS, ""))
-    paragraph.update({name: [] for name in domain.PARAGRAPH_LISTS})
+    word = format_mask(decision.kind, decision.provision)
+    paragraph.update(dict.fromkeys(public_text.PARAGRAPH_WORDS, ""))
+    paragraph.update({name: [] for name in public_text.PARAGRAPH_LISTS})
     paragraph.update(rubrik=word, bakgrund=[{"stycke": word}])
 
 
 def is_wholly_masked(paragraph: Mapping[str, Any]) -> bool:
     heading = paragraph["rubrik"]
-    return bool(domain.MASK.fullmatch(heading)) and domain.build_search_text(paragraph) == f"{heading}\n{heading}"
+    return bool(MASK.fullmatch(heading)) and public_text.build_search_text(paragraph) == f"{heading}\n{heading}"
 
 
 def check_publishable(
@@ -412,7 +415,7 @@ def check_publishable(
     """
     pending = list_undecided(findings, decisions)
     if pending:
-        summary = ", ".join(f"{domain.KIND_WORDS[finding.kind]} i {finding.where}" for finding in pending[:5])
+        summary = ", ".join(f"{KIND_WORDS[finding.kind]} i {finding.where}" for finding in pending[:5])
         more = f" och {len(pending) - 5} till" if len(pending) > 5 else ""  # noqa: PLR2004
         raise DomainError("disclosure.undecided", left=f"avgör först {summary}{more}.")
     places = list_remaining_personal_numbers(snapshot, decisions.values())
@@ -422,13 +425,13 @@ def check_publishable(
 
 def list_mask_explanations(snapshot: Mapping[str, Any]) -> list[str]:
     """Return why things are masked, each explanation once, in the order they come."""
-    labels = dict.fromkeys(label for _, text in domain.iter_texts(snapshot) for label in domain.MASK.findall(text))
-    return list(dict.fromkeys(domain.explain_mask(label) for label in labels))
+    labels = dict.fromkeys(label for _, text in public_text.iter_texts(snapshot) for label in MASK.findall(text))
+    return list(dict.fromkeys(explain_mask(label) for label in labels))
 
 
 def shows_between(published: str, before: str, after: str) -> bool:
     """Return whether a published text shows any original words between ``before`` and ``after`` unmasked."""
-    pattern = "*".join(map(glob.escape, domain.MASK.split(published)[::2]))  # each mask becomes a wildcard
+    pattern = "*".join(map(glob.escape, MASK.split(published)[::2]))  # each mask becomes a wildcard
     return bool(published) and not fnmatchcase(f"{before}\0{after}", pattern)  # only a wildcard matches the gap
 
 

@@ -6,7 +6,7 @@ from app.finance.books.domain import AccountChart, charts
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection
 from app.finance.books.domain.outcome import LinePlacement
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 
 _COST_CENTRES = "1"  # the dimension that SIE reserves for them

@@ -8,7 +8,7 @@ from decimal import Decimal
 from enum import StrEnum
 from itertools import accumulate
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.lines import STATE, member_line_key
 from app.funding.figures.domain.display import format_count

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain import hash_token
 from app.association.accounts.services import quotas
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.finance.budget import documents, notifications, queries
 from app.finance.budget.domain import consultation as consultation_rules

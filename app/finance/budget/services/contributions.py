@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import map_member_addresses
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.documents.kinds.year import MEDLEMSBIDRAG

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import AgendaMatter, DecisionRecorded
+from app.association.register.domain.matters import AgendaMatter, DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.services import records as register_records
 from app.decisions.matters.services import Effect, Matter, format_citation, list_deciding

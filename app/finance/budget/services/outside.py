@@ -5,8 +5,8 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import OutsideDecision
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.services import gate
 from app.finance.budget import queries

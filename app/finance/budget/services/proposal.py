@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import AgendaMatter, MatterPaper
+from app.association.register.domain.matters import AgendaMatter, MatterPaper
 from app.association.register.domain.rulings import Verdict
 from app.association.register.services import records as register_records
 from app.decisions.matters import services as matters

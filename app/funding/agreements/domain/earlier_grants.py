@@ -4,9 +4,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.agreements import domain
-from app.funding.applications.domain import InitiativeDirection, budget
-from app.funding.rulings import domain as ruling_domain
+from app.funding.agreements.domain import default_plans
+from app.funding.agreements.domain.terms import USUAL_TERMS, PlannedPayment, Terms
+from app.funding.applications.domain import budget
+from app.funding.applications.domain.states import InitiativeDirection
+from app.funding.rulings.domain.ruling import WHOLE_AMOUNT
 from app.kernel.core.money import sum_by_key
 
 
@@ -37,24 +39,22 @@ class EarlierGrant:
         return min(self.decided_on or date(self.starts_on.year - 1, 1, 1), self.starts_on)
 
     @property
-    def terms(self) -> domain.Terms:
+    def terms(self) -> Terms:
         """Default terms, with the whole amount as a single budget line."""
         years = dict(sorted(self.ore.items()))
         amounts = {str(year): ore for year, ore in years.items()}
-        cost = budget.Cost("other", ruling_domain.WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
-        return domain.Terms(
+        cost = budget.Cost("other", WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
+        return Terms(
             budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
-            reports=domain.build_default_reports(self.starts_on, self.ends_on),
-            payments=domain.build_default_payments(years, self.starts_on, self.ends_on),
+            reports=default_plans.build_default_reports(self.starts_on, self.ends_on),
+            payments=default_plans.build_default_payments(years, self.starts_on, self.ends_on),
             # The starting text for the agreement on a later change.
-            terms=domain.USUAL_TERMS,
+            terms=USUAL_TERMS,
         )
 
 
-def remove_generated_payments(
-    plan: Iterable[domain.PlannedPayment], generated: Mapping[date, int]
-) -> list[domain.PlannedPayment]:
+def remove_generated_payments(plan: Iterable[PlannedPayment], generated: Mapping[date, int]) -> list[PlannedPayment]:
     """Return the payments that somebody has planned: the plan without the öre that the import put on each date."""
     ore_by_day = sum_by_key((payment.due_on, payment.ore) for payment in plan)
     ore_by_day.subtract(generated)
-    return [domain.PlannedPayment(day, ore) for day, ore in sorted(ore_by_day.items()) if ore > 0]
+    return [PlannedPayment(day, ore) for day, ore in sorted(ore_by_day.items()) if ore > 0]

@@ -7,10 +7,9 @@ from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.documents.files.models import FileSource, FileVersion
-from app.funding.agreements.domain import AgreementEvent, AgreementState
+from app.funding.agreements.domain.states import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement, AgreementReport
-from app.funding.applications import domain as application_domain
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import GRANTED, UNDECIDED, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
 from app.kernel.core.money import sum_by_key
@@ -95,13 +94,10 @@ def find_last_earlier_report_day(session: Session, application: Application) -> 
 
 def list_changes_under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
     """List the submitted changes to these applications that are undecided or unsigned."""
-    unsigned = and_(Application.state == ApplicationState.DECIDED, Application.outcome.in_(application_domain.GRANTED))
+    unsigned = and_(Application.state == ApplicationState.DECIDED, Application.outcome.in_(GRANTED))
     return session.scalars(
         select(Application)
-        .where(
-            Application.extends_id.in_(application_ids),
-            or_(Application.state.in_(application_domain.UNDECIDED), unsigned),
-        )
+        .where(Application.extends_id.in_(application_ids), or_(Application.state.in_(UNDECIDED), unsigned))
         .order_by(Application.id)
     ).all()
 

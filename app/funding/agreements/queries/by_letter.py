@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.queries import find_agreement
 from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.models import Application

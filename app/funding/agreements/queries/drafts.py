@@ -7,20 +7,31 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_genitive
+from app.association.organisation.domain.bodies import format_genitive
 from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.association.organisation.queries.settings import get_charter
 from app.association.register.domain.amounts import list_named_amounts
-from app.funding.agreements import domain, queries
-from app.funding.agreements.domain import AgreementState, Terms, sum_granted_lines
+from app.funding.agreements import queries
+from app.funding.agreements.domain import default_plans
 from app.funding.agreements.domain.conditions import Conditions, add_earlier_conditions, remove_copy
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.agreements.domain.terms import (
+    CANCELLING_TERMS,
+    USUAL_TERMS,
+    PlannedPayment,
+    PlannedReport,
+    Terms,
+    check_terms,
+    sum_granted_lines,
+)
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import in_force, report_plans
 from app.funding.agreements.queries import signatory as signatory_queries
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import GRANTED, budget
+from app.funding.applications.domain import budget
 from app.funding.applications.domain.answers import read_signatory
 from app.funding.applications.domain.grant_changes import Change, Line, Topic, sum_by_year
+from app.funding.applications.domain.states import GRANTED
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, money
@@ -93,16 +104,15 @@ def get_period(application: Application) -> tuple[date, date]:
     return starts_on, application.ends_on or starts_on
 
 
-def _map_payment_plans(
-    session: Session, application: Application
-) -> dict[PaymentRhythm, tuple[domain.PlannedPayment, ...]]:
+def _map_payment_plans(session: Session, application: Application) -> dict[PaymentRhythm, tuple[PlannedPayment, ...]]:
     """Return the plan that each way to pay gives; none for a change that lacks its initiative."""
     change = application.form.change
     if change is None:
         granted = sum_granted_by_year(session, application)
         starts_on, _ = get_period(application)
         return {
-            rhythm: domain.build_payments(granted, starts_on, application.ends_on, rhythm) for rhythm in PaymentRhythm
+            rhythm: default_plans.build_payments(granted, starts_on, application.ends_on, rhythm)
+            for rhythm in PaymentRhythm
         }
     current = in_force.find_in_force_in_chain(session, application)
     if current is None:
@@ -110,7 +120,7 @@ def _map_payment_plans(
     after = ruling_queries.get_grant_after_change(session, application, change)
     advances = current.sum_moved_advances(change, after)
     return {
-        rhythm: domain.build_changed_payments(
+        rhythm: default_plans.build_changed_payments(
             current.terms.payments, change.before, after, today=clock.today(), rhythm=rhythm, moved_advances=advances
         )
         for rhythm in PaymentRhythm
@@ -172,7 +182,7 @@ def build_default_terms(session: Session, application: Application) -> Terms:
         budget=_build_granted_budget(session, application, by_year),
         reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),
         payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
-        terms=form.terms or domain.USUAL_TERMS,
+        terms=form.terms or USUAL_TERMS,
         owner_signatory=signatory_text,
         our_signatory=signatory_queries.propose_signatory(session, application),
     )
@@ -198,10 +208,10 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     if not early_reason and any(current.sum_moved_advances(change, after).values()):
         early_reason = "Medel som redan är utbetalda har flyttats till ett annat år enligt beslutet."
     return Terms(
-        budget=domain.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
+        budget=default_plans.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),
         payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
-        terms=domain.CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
+        terms=CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),
         owner_signatory=old_terms.owner_signatory,
         our_signatory=signatory_queries.propose_signatory(session, application, old_terms.our_signatory),
         early_reason=early_reason,
@@ -249,8 +259,8 @@ def read_terms(agreement: Agreement) -> Terms:
     """Convert an agreement row to a Terms value."""
     return Terms(
         budget=budget.read_budget(agreement.budget),
-        reports=tuple(domain.PlannedReport(report.due_on, report.final) for report in agreement.reports),
-        payments=tuple(domain.PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments),
+        reports=tuple(PlannedReport(report.due_on, report.final) for report in agreement.reports),
+        payments=tuple(PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments),
         terms=agreement.terms,
         owner_signatory=agreement.owner_signatory,
         our_signatory=agreement.our_signatory,
@@ -271,7 +281,7 @@ def list_open_points(session: Session, application: Application, terms: Terms) -
         *_check_other_amounts(session, application, terms),
         *signatory_queries.check_signatory(session, application, terms.our_signatory),
     ]
-    return decision_errors + domain.check_terms(
+    return decision_errors + check_terms(
         terms,
         granted=sum_granted_by_year(session, application),
         starts_on=application.starts_on or clock.today(),

@@ -7,10 +7,11 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.funding.agreements import domain
+from app.funding.agreements.domain.terms import Terms, merge_terms
 from app.funding.agreements.queries import carry_overs, list_changes_under_way
 from app.funding.applications import queries
-from app.funding.applications.domain import WriterPart, grant_changes
+from app.funding.applications.domain import grant_changes
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.budget import ApplicationBudget, read_budget
 from app.funding.applications.domain.grant_changes import CHANGE_GRACE_PERIOD, Change, Grant, Line, Topic
 from app.funding.applications.models import Application, Collaborator
@@ -19,7 +20,7 @@ from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payments
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.acceptance import load_reported_costs
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -39,7 +40,7 @@ class InForce:
     """
 
     grant: Grant
-    terms: domain.Terms
+    terms: Terms
     paid: Mapping[Line, int]
     moved: Mapping[Line, int]
     used: Mapping[Line, int]
@@ -124,18 +125,18 @@ def _build_in_force(session: Session, initiative: Initiative) -> InForce:
     lines = tuple(((line.text, line.year), line.ore) for line in grant_queries.list_granted_lines(session, initiative))
     organisation_number = initiatives.get_current_owner_application(initiative).organisation_number
     moves = payments.map_moved_by_line(session, initiative)
-    used = _without_zeros(reports.map_used_so_far(session, initiative))
+    used = _without_zeros(schedules.map_used_so_far(session, initiative))
     applications = [initiative.first_application, *(extension.application for extension in initiative.extensions)]
     agreed_ids = {agreement.application_id for agreement in agreements}
     return InForce(
         grant=Grant(initiative.owner, organisation_number, initiative.starts_on, initiative.ends_on, lines).plus(moves),
-        terms=domain.Terms(
+        terms=Terms(
             budget=ApplicationBudget(
                 costs=tuple(cost for agreement in agreements for cost in read_budget(agreement.budget).costs)
             ),
             reports=tuple(grant_queries.list_initiative_report_days(session, initiative)),
             payments=tuple(grant_queries.list_planned_payments(session, initiative)),
-            terms=domain.merge_terms([agreement.terms for agreement in agreements]),
+            terms=merge_terms([agreement.terms for agreement in agreements]),
             our_signatory=agreements[-1].our_signatory,
             early_reason=next((each.early_reason for each in reversed(agreements) if each.early_reason), ""),
         ),

@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries.settings import get_charter
-from app.funding.agreements.domain import Terms
+from app.funding.agreements.domain.terms import Terms
 from app.funding.agreements.queries import drafts
 from app.funding.applications.models import Application
 from app.funding.rulings import queries as ruling_queries

@@ -12,8 +12,10 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries.settings import get_charter
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.queries import is_confirmed
-from app.funding.agreements import domain, queries
-from app.funding.agreements.domain import USUAL_RULES, PlannedReport, ReportRules, Terms
+from app.funding.agreements import queries
+from app.funding.agreements.domain import default_plans
+from app.funding.agreements.domain.default_plans import USUAL_RULES, ReportRules
+from app.funding.agreements.domain.terms import PlannedReport, Terms, follow_reports
 from app.funding.agreements.queries import in_force
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.applications.domain.grant_changes import Topic
@@ -46,7 +48,7 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
     today = clock.today()
     if form.change is None:
         starts_on = application.starts_on or today
-        reports = domain.build_default_reports(starts_on, application.ends_on or starts_on, form.reports, rules)
+        reports = default_plans.build_default_reports(starts_on, application.ends_on or starts_on, form.reports, rules)
         last_earlier_day = queries.find_last_earlier_report_day(session, application) or date.min
         return tuple(report for report in reports if report.due_on > last_earlier_day)
 
@@ -58,13 +60,15 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
     is_imported = current.applications[-1].moved_in
     if is_imported:
         # Nobody agreed on an imported grant's dates, so its coming progress reports are planned anew.
-        *progress_reports, _ = domain.build_default_reports(before.starts_on, before.ends_on, form.reports, rules)
+        *progress_reports, _ = default_plans.build_default_reports(
+            before.starts_on, before.ends_on, form.reports, rules
+        )
         generated = [report for report in reports if report.due_on > today and not report.final]
         kept = set(reports).difference(generated)
         kept.update(report for report in progress_reports if report.due_on > today)
         reports = tuple(sorted(kept, key=lambda report: report.due_on))
     after = ruling_queries.get_grant_after_change(session, application, form.change)
-    return domain.build_changed_reports(reports, before, after, today=today, rhythm=form.reports, rules=rules)
+    return default_plans.build_changed_reports(reports, before, after, today=today, rhythm=form.reports, rules=rules)
 
 
 def follow_setting(session: Session, application: Application, terms: Terms) -> tuple[PlannedReport, ...]:
@@ -78,7 +82,7 @@ def follow_setting(session: Session, application: Application, terms: Terms) -> 
     for assumed_rules in (USUAL_RULES, ReportRules(final_days=rules.final_days)):
         assumed = build_plan(session, application, assumed_rules)
         if set(assumed) <= set(terms.reports):
-            return domain.follow_reports(terms.reports, assumed, build_plan(session, application, rules))
+            return follow_reports(terms.reports, assumed, build_plan(session, application, rules))
     return terms.reports
 
 

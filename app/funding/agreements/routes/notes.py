@@ -13,21 +13,22 @@ from typing import TYPE_CHECKING
 from flask import request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.domain.grant_terms import PAYMENT_WORDS
 from app.association.organisation.queries.settings import get_charter
 from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
 from app.funding.agreements.documents import build_general_clauses
-from app.funding.agreements.domain import DATES_BY_RHYTHM, Terms, list_yearly_days
+from app.funding.agreements.domain.default_plans import DATES_BY_RHYTHM, list_yearly_days
+from app.funding.agreements.domain.terms import Terms
 from app.funding.agreements.forms import find_part
 from app.funding.agreements.queries import drafts, report_plans
 from app.funding.agreements.queries.late_days import find_late_days
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.ui import setting_url

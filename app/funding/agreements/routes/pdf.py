@@ -6,9 +6,9 @@ from sqlalchemy.orm import Session
 
 from app.documents.sealing import services as sealing
 from app.funding.agreements import queries
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.applications import routes
-from app.funding.applications.domain import Access
+from app.funding.applications.domain.access import Access
 from app.funding.applications.policies import READ_APPLICATION
 from app.funding.applications.queries import get_application, load_access
 from app.kernel.core.actor import Actor

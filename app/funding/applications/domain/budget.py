@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-from app.funding.applications.domain import INHERITING
 from app.funding.applications.domain.error_messages import FormProblem, build_error, build_warning
 from app.funding.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Column, DisplayAnswer, DisplayTable
+from app.funding.applications.domain.states import INHERITING
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.cleaning import fold_for_search
 

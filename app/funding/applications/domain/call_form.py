@@ -11,9 +11,10 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any
 
-from app.funding.applications.domain import InitiativeDirection, grant_changes
 from app.funding.applications.domain import form as whole
+from app.funding.applications.domain import grant_changes
 from app.funding.applications.domain.form import Content, Field, FieldType, Section
+from app.funding.applications.domain.states import InitiativeDirection
 from app.kernel.text.rich.notation import Notation
 from app.kernel.text.rich.rich_text import RichText
 from app.kernel.text.rich.stored_text import pack_texts, read_value

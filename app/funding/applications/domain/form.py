@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any
 
-from app.funding.applications.domain import DIRECTION_WORDS, KIND_WORDS
+from app.funding.applications.domain.states import DIRECTION_WORDS, KIND_WORDS
 
 
 @dataclass(frozen=True, slots=True)

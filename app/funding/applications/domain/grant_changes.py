@@ -11,9 +11,9 @@ from enum import StrEnum
 from itertools import product
 from typing import Any, Self
 
-from app.funding.applications.domain import ApplicationKind
 from app.funding.applications.domain.error_messages import FormProblem, build_error, build_warning
 from app.funding.applications.domain.form import Answers, Column, Content, DisplayTable, Field, FieldType, Section
+from app.funding.applications.domain.states import ApplicationKind
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.json_notation import parse_iso_date
 

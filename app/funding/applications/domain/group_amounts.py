@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from app.funding.applications.domain import Stance
+from app.funding.applications.domain.states import Stance
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 

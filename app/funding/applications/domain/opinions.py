@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.funding.applications.domain import STANCE_WORDS, OpinionState, Stance
+from app.funding.applications.domain.states import STANCE_WORDS, OpinionState, Stance
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day, join_words
 

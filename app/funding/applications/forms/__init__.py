@@ -5,7 +5,7 @@ from typing import Any, Concatenate
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague, approve_false_positives

@@ -9,9 +9,11 @@ from sqlalchemy import ColumnElement, Select, String, and_, case, cast, false, f
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.organisation.queries.departures import has_given_up
-from app.funding.applications import domain, models
-from app.funding.applications.domain import Access, ApplicationKind, CompletionState, WriterPart, form, grant_changes
+from app.funding.applications import models
+from app.funding.applications.domain import form, grant_changes
+from app.funding.applications.domain.access import BOARD_VISIBLE_STATES, Access, WriterPart
 from app.funding.applications.domain.answer_diff import FieldChange, compare_with_granted
+from app.funding.applications.domain.states import RECEIVED_TITLE, ApplicationKind, ApplicationState, CompletionState
 from app.funding.applications.domain.summary_line import end_sentence
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, FormerCollaborator, Submission
 from app.funding.rulings.models import ApplicationDecision
@@ -33,7 +35,7 @@ IS_OFFICE_PROPOSAL = Application.is_board_initiated & Application.outcome.is_(No
 HAS_LEFT = has_given_up(Collaborator.person_id, "applications", given_at=Collaborator.added_at)
 """A collaborator who has left, in a statement. Her row waits for a successor, and gives her nothing."""
 
-_WITHDRAWN_FROM_BOARD = (Application.state == domain.ApplicationState.WITHDRAWN) & Application.id.in_(
+_WITHDRAWN_FROM_BOARD = (Application.state == ApplicationState.WITHDRAWN) & Application.id.in_(
     select(ApplicationDecision.application_id).where(ApplicationDecision.meeting_on.is_not(None))
 )
 """An application that was withdrawn while it was on an agenda, or after the board had postponed it."""
@@ -84,7 +86,7 @@ def load_access(session: Session, application: Application) -> Access:
         state=application.state,
         on_paper=application.on_paper,
         has_case=application.case_id is not None,
-        was_before_board=application.state is domain.ApplicationState.WITHDRAWN
+        was_before_board=application.state is ApplicationState.WITHDRAWN
         and bool(session.scalar(select(_WITHDRAWN_FROM_BOARD).where(Application.id == application.id))),
         completion_open=open_completion is not None,
         parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
@@ -265,7 +267,7 @@ def list_all_attachments(session: Session, application_id: int) -> Sequence[Appl
         select(ApplicationFile)
         .where(ApplicationFile.application_id == application_id)
         .options(joinedload(ApplicationFile.file_version), joinedload(ApplicationFile.detachment))
-        .order_by(ApplicationFile.title != domain.RECEIVED_TITLE, ApplicationFile.id)
+        .order_by(ApplicationFile.title != RECEIVED_TITLE, ApplicationFile.id)
     ).all()
 
 
@@ -297,18 +299,18 @@ def list_effective_attachments(session: Session, access: Access) -> list[Applica
 
 def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     """Build the SQL condition for applications that READ_APPLICATION lets an actor read."""
-    registered = and_(Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None))
+    registered = and_(Application.state != ApplicationState.DRAFT, Application.case_id.is_not(None))
     conditions: list[ColumnElement[bool]] = [false()]
     if is_office(actor, None):
         conditions += [registered, Application.on_paper.is_(True)]
     if is_auditor(actor, None):
         conditions.append(registered)
     if is_board(actor, None):
-        conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES) | _WITHDRAWN_FROM_BOARD)
+        conditions.append(Application.state.in_(BOARD_VISIBLE_STATES) | _WITHDRAWN_FROM_BOARD)
     if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
         assigned = select(models.Preparation.application_id).where(ADMITS_GROUP)
         assigned = assigned.where(models.Preparation.body_id.in_(body_ids))
-        conditions.append(and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned)))
+        conditions.append(and_(Application.state != ApplicationState.DRAFT, Application.id.in_(assigned)))
     if is_applicant(actor, None):
         is_own = (models.Collaborator.person_id == actor.person_id) & ~HAS_LEFT
         conditions.append(PEOPLE_ID.in_(select(Collaborator.application_id).where(is_own)) & ~IS_OFFICE_PROPOSAL)

@@ -7,8 +7,8 @@ from datetime import date, timedelta
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from app.funding.applications import domain
 from app.funding.applications.domain.calls import CallChanges, CallState, CallTerms, compare_terms
+from app.funding.applications.domain.states import ONGOING, ApplicationState
 from app.funding.applications.models import Application, Call, EarlierCall
 from app.kernel.database import db
 
@@ -25,7 +25,7 @@ class CallRow:
 
 def list_calls(session: Session, today: date) -> list[CallRow]:
     """Return every call, the latest opened first, with the number of applications."""
-    is_draft = Application.state == domain.ApplicationState.DRAFT
+    is_draft = Application.state == ApplicationState.DRAFT
     rows = session.execute(
         select(Call, func.count(Application.id).filter(is_draft), func.count(Application.id).filter(~is_draft))
         .outerjoin(Application, Application.call_id == Call.id)
@@ -55,12 +55,12 @@ def list_recently_closed_calls(session: Session, today: date) -> Sequence[Call]:
 
 def compare_with_call(application: Application, before: CallTerms, today: date) -> CallChanges:
     """Say what is new for an application in its call since these terms."""
-    if application.call is None or application.state not in domain.ONGOING:
+    if application.call is None or application.state not in ONGOING:
         return CallChanges()
     return compare_terms(
         before,
         application.call.terms,
-        is_draft=application.state is domain.ApplicationState.DRAFT and not application.on_paper,
+        is_draft=application.state is ApplicationState.DRAFT and not application.on_paper,
         reopened_until=application.reopened_until,
         today=today,
     )

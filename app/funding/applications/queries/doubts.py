@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.decisions.matters.domain import Doubt
 from app.decisions.matters.queries.appeals import list_decision_doubts, may_have_doubts
-from app.funding.applications.domain import GRANTED
+from app.funding.applications.domain.states import GRANTED
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_application_chain
 from app.kernel.core.errors import DomainError

@@ -12,12 +12,13 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.funding.applications.domain import ApplicationKind, budget, call_form
+from app.funding.applications.domain import budget, call_form
 from app.funding.applications.domain.answers import TRUNCATION_MARK
 from app.funding.applications.domain.call_form import Requirement, TailoredForm, find_section
 from app.funding.applications.domain.calls import compute_last_day
 from app.funding.applications.domain.error_messages import KIND_CODE, FormProblem, build_error, build_warning
 from app.funding.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, FieldType, Section
+from app.funding.applications.domain.states import ApplicationKind
 from app.kernel.core.money import NBSP
 
 

@@ -4,8 +4,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.funding.applications.domain import PENDING, ApplicationState, grant_changes
+from app.funding.applications.domain import grant_changes
 from app.funding.applications.domain.call_form import FILES, TailoredForm, list_sections, list_selectable_sections
+from app.funding.applications.domain.states import PENDING, ApplicationState
 from app.kernel.core.days import working_day_on_or_after
 from app.kernel.core.errors import DomainError
 

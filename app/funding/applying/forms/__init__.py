@@ -9,9 +9,11 @@ from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
-from app.funding.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPart, call_form
+from app.funding.applications.domain import call_form
+from app.funding.applications.domain.access import PART_WORDS, WriterPart
 from app.funding.applications.domain.grant_changes import TOPIC_WORDS, Topic
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
+from app.funding.applications.domain.states import INHERITING, KIND_WORDS
 from app.funding.applications.forms import NamedForm, NumbersForm
 from app.funding.applications.models import Call
 from app.funding.applying.services.submissions import WithdrawalReport

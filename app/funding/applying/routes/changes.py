@@ -4,7 +4,8 @@ from flask import request, url_for
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
-from app.funding.applications import domain, models, policies, queries
+from app.funding.applications import models, policies, queries
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.grant_changes import TOPIC_HELP, Topic, build_declined_table
 from app.funding.applications.routes import ONE, application_view, get_application_or_404, pages, redirect_to_page
 from app.funding.applying.forms import WHOLE_FORM, DeclineForm, TopicForm
@@ -78,7 +79,7 @@ def change(application_id: int) -> ViewResponse:
 
 
 @application_view(f"{ONE}/avsta", policies.DECLINE_GRANT, GET_POST)
-def decline(application: models.Application, _: domain.Access) -> ViewResponse:
+def decline(application: models.Application, _: Access) -> ViewResponse:
     """Ask for a reason, then record that the applicant declines the grant."""
     form = DeclineForm()
     if form.save_on_submit(services.decline_grant, application):

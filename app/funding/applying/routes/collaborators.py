@@ -8,7 +8,7 @@ from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import policies
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
-from app.funding.applications.domain import PART_WORDS, Access, WriterPart
+from app.funding.applications.domain.access import PART_WORDS, Access, WriterPart
 from app.funding.applications.models import Application
 from app.funding.applying import queries, routes
 from app.funding.applying.domain import completions

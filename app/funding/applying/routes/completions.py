@@ -7,8 +7,10 @@ from sqlalchemy.orm import Session
 
 from app.funding.applications import notifications, policies, routes
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access, CompletionState, call_form
+from app.funding.applications.domain import call_form
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.answer_diff import compare_answers
+from app.funding.applications.domain.states import CompletionState
 from app.funding.applications.models import Application, CompletionRequest, Submission
 from app.funding.applications.queries import calls as call_queries
 from app.funding.applying import queries

@@ -12,7 +12,8 @@ from app.documents.files import services as file_services
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import routes as application_routes
-from app.funding.applications.domain import Access, answer_diff, call_form, concurrent_edits, error_messages
+from app.funding.applications.domain import answer_diff, call_form, concurrent_edits, error_messages
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.budget import describe_imbalance
 from app.funding.applications.domain.call_form import (
     FILES,

@@ -4,7 +4,7 @@ from flask import render_template, request
 
 from app.association.register.services import readers
 from app.funding.applications import routes as application_routes
-from app.funding.applications.domain import Access
+from app.funding.applications.domain.access import Access
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applying.services import misfiled_attachments

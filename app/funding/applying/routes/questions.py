@@ -2,7 +2,8 @@
 
 from flask import flash
 
-from app.funding.applications import domain, models, policies
+from app.funding.applications import models, policies
+from app.funding.applications.domain.access import Access
 from app.funding.applications.routes import ONE, application_view, get_application_or_404, redirect_to_page
 from app.funding.applying import queries
 from app.funding.applying.forms.completions import AnswerForm, QuestionForm
@@ -16,7 +17,7 @@ _ALL = f"{ONE}/fragor"
 
 
 @application_view(_ALL, policies.READ_QUESTIONS, GET_POST)
-def questions(application: models.Application, access: domain.Access) -> ViewResponse:
+def questions(application: models.Application, access: Access) -> ViewResponse:
     """List the questions to the office; on POST, the applicant asks a new one."""
     form = QuestionForm()
     if form.is_submitted():
@@ -36,7 +37,7 @@ def questions(application: models.Application, access: domain.Access) -> ViewRes
     )
 
 
-def _build_page_context(application: models.Application, access: domain.Access) -> dict[str, object]:
+def _build_page_context(application: models.Application, access: Access) -> dict[str, object]:
     """Build the context that both pages share; of a draft the office sees only the name."""
     actor = require_actor()
     return {
@@ -48,7 +49,7 @@ def _build_page_context(application: models.Application, access: domain.Access) 
 
 
 @application_view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, GET_POST)
-def question(application: models.Application, access: domain.Access, question_id: int) -> ViewResponse:
+def question(application: models.Application, access: Access, question_id: int) -> ViewResponse:
     """Let the office answer a question, optionally extending the deadline."""
     open_question = queries.get_question(db.session(), application.id, question_id)
     if open_question.answered_at is not None:

@@ -3,8 +3,8 @@
 from flask import request
 
 from app.funding.agreements.queries import in_force
-from app.funding.applications import domain, policies, routes
-from app.funding.applications.domain import ApplicationKind
+from app.funding.applications import policies, routes
+from app.funding.applications.domain.states import GRANTED, ApplicationKind
 from app.funding.applications.models import Application
 from app.funding.applications.queries import calls as call_queries
 from app.funding.applying import queries
@@ -72,4 +72,4 @@ def _find_earlier_application() -> Application | None:
     if not 0 < earlier_id <= _LARGEST_ID:
         raise NotFound
     application, _ = get_changeable_or_404(earlier_id)
-    return application if application.outcome in domain.GRANTED else None
+    return application if application.outcome in GRANTED else None

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.saved_mail.domain import Destination
 from app.documents.files.domain import choose_annex_title
 from app.funding.applications import queries
-from app.funding.applications.domain import SETTLED
+from app.funding.applications.domain.states import SETTLED
 from app.funding.applications.models import Application
 from app.funding.applications.policies import READ_APPLICATION
 from app.funding.applying.services import drafts

@@ -9,8 +9,8 @@ from app.funding.applications import notifications
 from app.funding.applying import queries
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templates import render_email
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Channel, Recipient, Resumption
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application

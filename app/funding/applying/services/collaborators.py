@@ -10,7 +10,7 @@ from app.association.accounts.services import quotas
 from app.funding.agreements.exchange import merge_answers
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import PART_WORDS, WriterPart
+from app.funding.applications.domain.access import PART_WORDS, WriterPart
 from app.funding.applications.models import Application, Collaborator, FormerCollaborator
 from app.funding.applications.notifications import Recipient
 from app.funding.applications.services import (

@@ -7,15 +7,16 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.documents.kinds import KOMPLETTERING
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import CompletionEvent, CompletionState, call_form
+from app.funding.applications.domain import call_form
 from app.funding.applications.domain.answer_diff import compare_answers
 from app.funding.applications.domain.error_messages import FormProblem
+from app.funding.applications.domain.states import CompletionEvent, CompletionState
 from app.funding.applications.models import Application, CompletionPoint, CompletionRequest, Submission
 from app.funding.applications.notifications import build_application_url, get_screening_place
 from app.funding.applications.services import (

@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services.readers import Exposure, Rows
 from app.association.saved_mail import services as saved_mail
 from app.association.saved_mail.services.follow_ups import FollowUp, IncomingEmail
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import PENDING, CompletionEvent
+from app.funding.applications.domain.states import PENDING, CompletionEvent
 from app.funding.applications.models import Application, ApplicationFile, CompletionRequest
 from app.funding.applications.policies import READ_APPLICATION
 from app.funding.applications.services import advance_request, register_in_case

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import RecordFacts
+from app.association.register.domain.records import RecordFacts
 from app.association.register.services import cases, records
 from app.funding.applications import queries
 from app.funding.applications.domain.form import BUDGET

@@ -5,7 +5,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import AgendaMatter, RecordDirection
+from app.association.register.domain.matters import AgendaMatter
+from app.association.register.domain.records import RecordDirection
 from app.documents import kinds
 from app.documents.files import domain
 from app.documents.files import services as files
@@ -13,8 +14,8 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationEvent
 from app.funding.applications.domain.grant_changes import build_declined_table, format_table_markup
+from app.funding.applications.domain.states import ApplicationEvent
 from app.funding.applications.models import Application
 from app.funding.applying import documents, queries
 from app.funding.rulings import queries as ruling_queries

@@ -12,8 +12,9 @@ from sqlalchemy.orm import Session
 from app.documents.files import services as files
 from app.documents.files.domain import choose_annex_title
 from app.funding.agreements.queries import in_force
-from app.funding.applications import domain, models, services
+from app.funding.applications import models, services
 from app.funding.applications import queries as application_queries
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.answers import list_personal_numbers, parse_answers
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.call_form import (
@@ -34,6 +35,13 @@ from app.funding.applications.domain.grant_changes import (
     build_initial_amounts,
     compute_requested_grant,
     sum_applied_by_year,
+)
+from app.funding.applications.domain.states import (
+    GRANTED,
+    INHERITING,
+    ApplicationKind,
+    ApplicationState,
+    InitiativeDirection,
 )
 from app.funding.applications.models import Application, ApplicationPlace, ApplicationSection, AppliedYear
 from app.funding.applications.queries import calls
@@ -65,7 +73,7 @@ def create_draft(
     *,
     actor: Actor,
     call_id: int | None = None,
-    kind: domain.ApplicationKind = domain.ApplicationKind.NEW,
+    kind: ApplicationKind = ApplicationKind.NEW,
     extends_id: int | None = None,
     on_paper: bool = False,
     as_file: bool = False,
@@ -89,7 +97,7 @@ def create_draft(
     """
     _enforce_draft_limits(session, actor)
     earlier = application_queries.get_application(session, extends_id) if extends_id is not None else None
-    if (earlier is None and kind in domain.INHERITING) or (earlier and earlier.outcome not in domain.GRANTED):
+    if (earlier is None and kind in INHERITING) or (earlier and earlier.outcome not in GRANTED):
         raise DomainError("application.cannot_extend")
     earlier = earlier and _get_latest_changeable(session, earlier)
     form_source = earlier or (calls.get_call(session, call_id) if call_id is not None else None)
@@ -109,7 +117,7 @@ def create_draft(
     session.flush()
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None and earlier is None:
-        create_collaborator(session, actor, draft, person_id, domain.WriterPart.SUBMIT)
+        create_collaborator(session, actor, draft, person_id, WriterPart.SUBMIT)
         if is_preparatory_member(actor, None):
             ensure_applicant_seat(session, actor, person_id)
     if earlier is not None:
@@ -139,7 +147,7 @@ def _enforce_draft_limits(session: Session, actor: Actor) -> None:
     if is_office(actor, None):
         return
     begun = queries.list_drafts_begun_by(session, actor.user_id)
-    if sum(state is domain.ApplicationState.DRAFT for state, _ in begun) >= MAX_OPEN_DRAFTS:
+    if sum(state is ApplicationState.DRAFT for state, _ in begun) >= MAX_OPEN_DRAFTS:
         raise DomainError("application.too_many_drafts", limit=MAX_OPEN_DRAFTS)
     since = clock.now() - timedelta(days=1)
     if sum(created_at > since for _, created_at in begun) >= MAX_NEW_DRAFTS_A_DAY:
@@ -192,7 +200,7 @@ def _inherit_answers(session: Session, actor: Actor, earlier: Application, draft
         content = deepcopy(answers)
         if key == "initiative":
             content["kind"] = str(draft.kind)
-        if draft.kind is domain.ApplicationKind.EXTENSION and not change:
+        if draft.kind is ApplicationKind.EXTENSION and not change:
             content = {name: answer for name, answer in content.items() if name not in _NEW_FOR_AN_EXTENSION}
             if key == "initiative" and earlier.ends_on:
                 content["starts_on"] = (earlier.ends_on + timedelta(days=1)).isoformat()
@@ -273,7 +281,7 @@ def save_section(
         row.content, row.saved_at, row.saved_by = answers, now, actor.name
         session.flush()
     # A completion counts in lists and sums only once it is submitted (services.completions).
-    if is_office_note or application.state is domain.ApplicationState.DRAFT:
+    if is_office_note or application.state is ApplicationState.DRAFT:
         sync_summary_columns(session, application, key, row.content)
     return row
 
@@ -348,9 +356,9 @@ def _write_change(session: Session, application: Application, change: Change) ->
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:
     """Copy name, kind, direction and period to the row, and replace its kommuner."""
     application.name = content.get("name") or ""
-    application.kind = domain.ApplicationKind(content.get("kind") or application.kind)
+    application.kind = ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")
-    application.direction = domain.InitiativeDirection(direction) if direction else None
+    application.direction = InitiativeDirection(direction) if direction else None
     application.starts_on = parse_iso_date(content.get("starts_on"))
     application.ends_on = parse_iso_date(content.get("ends_on"))
     is_own_place = ApplicationPlace.application_id == application.id

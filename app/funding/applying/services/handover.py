@@ -10,7 +10,7 @@ from app.association.accounts import queries as accounts
 from app.association.organisation.domain.departures import Outcome
 from app.association.organisation.services.duties import Duty
 from app.funding.applications import notifications
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Application, Collaborator, FormerCollaborator
 from app.funding.applications.services import Colleague, add_collaborator
 from app.funding.applying.services.collaborators import notify_added_collaborator

@@ -13,7 +13,7 @@ from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as applications
-from app.funding.applications.domain import PART_WORDS
+from app.funding.applications.domain.access import PART_WORDS
 from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying import queries
 from app.funding.applying.domain import invitations as rules

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.register.services.readers import Exposure, Rows, Withdrawal
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access
+from app.funding.applications.domain.access import Access
 from app.funding.applications.models import Application, ApplicationFile, DetachedAttachment
 from app.funding.applications.services import record_audit
 from app.funding.applying import queries

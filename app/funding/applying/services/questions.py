@@ -6,8 +6,9 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
 from app.association.outgoing.services import check_typed_text, screen_typed_text
-from app.association.register.domain import RecordDirection
-from app.funding.applications import domain, notifications, queries
+from app.association.register.domain.records import RecordDirection
+from app.funding.applications import notifications, queries
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import build_application_url
 from app.funding.applications.services import notify_office, record_audit, register_in_case, store_text_file
@@ -27,7 +28,7 @@ def find_current_deadline(session: Session, application: Application) -> date | 
     """Return the applicant's deadline: of an open completion, or of a draft's call."""
     if completion := queries.find_open_completion_request(session, application.id):
         return completion.due_on
-    return application.last_day if application.state is domain.ApplicationState.DRAFT else None
+    return application.last_day if application.state is ApplicationState.DRAFT else None
 
 
 def ask_question(

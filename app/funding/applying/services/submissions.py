@@ -14,19 +14,27 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services import quotas
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.documents import kinds
 from app.documents.files import services as file_services
 from app.funding.agreements.queries.in_force import describe_change_leaving_money, find_in_force_in_chain
-from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import RECEIVED_TITLE, ApplicationState, form, grant_changes
+from app.funding.applications.domain import form, grant_changes
 from app.funding.applications.domain.call_form import FormPreset, list_requested_attachments
 from app.funding.applications.domain.error_messages import FormProblem, build_error, build_warning
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
+from app.funding.applications.domain.states import (
+    APPLICATION_MACHINE,
+    RECEIVED_TITLE,
+    UNDECIDED,
+    ApplicationEvent,
+    ApplicationFacts,
+    ApplicationState,
+    CompletionEvent,
+)
 from app.funding.applications.models import Application, EarlierCall, Submission
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.services import (
@@ -211,7 +219,7 @@ def get_expected_schedule(session: Session, application: Application, *, if_sent
     left out, and so is everything once it is decided.
     """
     is_draft = application.state is ApplicationState.DRAFT
-    if application.state not in application_domain.UNDECIDED and not (if_sent_now and is_draft):
+    if application.state not in UNDECIDED and not (if_sent_now and is_draft):
         return ExpectedSchedule()
     if application.form.start is FormPreset.IDEA:  # the office reads it; it comes to no decision
         return ExpectedSchedule()
@@ -277,15 +285,13 @@ def submit_application(
     arrived_on = _resolve_arrival_day(application, received_on, late_reason, scan)
     reason = late_reason.strip()
     late = is_late(application, arrived_on) and not reason
-    facts = application_domain.ApplicationFacts(
+    facts = ApplicationFacts(
         missing=len(check_answers(session, application).blockers),
         after_last_day=late,
         called_off=application.is_called_off and not application.on_paper,
     )
     # Only a check, before anything is stored. ``advance_application`` changes the state below.
-    application_domain.APPLICATION_MACHINE.next_state(
-        application.state, application_domain.ApplicationEvent.SUBMIT, facts
-    )
+    APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.SUBMIT, facts)
     quotas.spend_unless_office(session, limits.SUBMISSIONS, actor)
     heading = open_case(session, actor, application, arrived_on)
     scan_file_ids = []
@@ -299,9 +305,7 @@ def submit_application(
     )
     questions.register_draft_questions(session, application)
     log_text = "skickade in ansökan" + (", efter sista dagen" if reason else "")
-    advance_application(
-        session, actor, application, application_domain.ApplicationEvent.SUBMIT, log_text, reason=reason
-    )
+    advance_application(session, actor, application, ApplicationEvent.SUBMIT, log_text, reason=reason)
     email_receipt(session, application, submission, link)
     notice = f"Ny ansökan: {application.name}, {application.organisation}"
     notify_office(session, actor, application, notice)
@@ -484,13 +488,13 @@ def withdraw_application(
         raise error
     case_id = application.case_id
     is_office = actor.may(HANDLE_APPLICATION)
-    may_have_paragraph = is_office and application.state in application_domain.UNDECIDED
+    may_have_paragraph = is_office and application.state in UNDECIDED
     if case_id and may_have_paragraph and omitted_items.can_record_withdrawal(session, case_id):
         omitted_items.record_withdrawal(session, actor=actor, case_id=case_id)
     if completion := application_queries.find_open_completion_request(session, application.id):
         log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
-        services.advance_request(session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text)
-    event = application_domain.ApplicationEvent.WITHDRAW
+        services.advance_request(session, actor, completion, CompletionEvent.WITHDRAW, log_text)
+    event = ApplicationEvent.WITHDRAW
     log_text = f"registrerade att den sökande återtog ansökan {reported.words}" if reported else "återtog ansökan"
     advance_application(session, actor, application, event, log_text, reason=reason)
     attachments_left = application_queries.list_attachments(session, application.id)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from app.funding.agreements import domain as agreement_domain
+from app.funding.agreements.domain.terms import USUAL_TERMS
 from app.funding.applications.domain import call_form
 from app.funding.applications.domain.call_form import (
     CustomQuestion,
@@ -110,7 +110,7 @@ def get_overview_answers(form: TailoredForm) -> dict[str, object]:
         "parts": [key for key in optional_pages if key not in form.left_out],
         "categories": "\n".join(form.categories or COST_CATEGORIES.values()),
         "reports": str(form.reports),
-        "terms": form.terms or agreement_domain.USUAL_TERMS,
+        "terms": form.terms or USUAL_TERMS,
     }
 
 
@@ -127,7 +127,7 @@ def apply_overview_answers(form: TailoredForm, answers: Answers) -> TailoredForm
         form,
         left_out=frozenset(optional_pages) - set(answers.get("parts") or ()),
         categories=() if categories == tuple(COST_CATEGORIES.values()) else categories,
-        terms="" if terms == agreement_domain.USUAL_TERMS else terms,
+        terms="" if terms == USUAL_TERMS else terms,
         reports=Rhythm(answers.get("reports") or Rhythm.HALF_YEAR),
     )
 

@@ -11,8 +11,9 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate
 from typing import Any
 
-from app.funding.applications.domain import INHERITING, answers, budget, call_form, error_messages
+from app.funding.applications.domain import answers, budget, call_form, error_messages
 from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, FieldType, Section
+from app.funding.applications.domain.states import INHERITING
 from app.funding.calls.domain import printed_answers
 from app.funding.calls.domain.printed_answers import PrintedRow
 from app.kernel.core.errors import DomainError

@@ -4,9 +4,10 @@ from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for
 
-from app.funding.applications.domain import ApplicationState, call_form
+from app.funding.applications.domain import call_form
 from app.funding.applications.domain.call_form import START_WORDS
 from app.funding.applications.domain.calls import CallState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.forms import NamedForm
 from app.funding.applications.models import Application, Call
 from app.funding.applications.policies import BEGIN_APPLICATION, MANAGE_CALLS, READ_PUBLIC

@@ -4,7 +4,7 @@ from typing import Any
 
 from flask import flash, render_template, request
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application, Call
 from app.funding.applications.policies import MANAGE_CALLS, READ_PUBLIC, WRITE_APPLICATION
 from app.funding.applications.queries import calls

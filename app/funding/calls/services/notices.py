@@ -13,8 +13,8 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.funding.applications import notifications
-from app.funding.applications.domain import ONGOING, ApplicationState
 from app.funding.applications.domain.calls import CallChanges, CallTerms, CriteriaStatus, compute_last_day
+from app.funding.applications.domain.states import ONGOING, ApplicationState
 from app.funding.applications.models import Application, Call, EarlierCall
 from app.funding.applications.queries import get_application_for_update
 from app.funding.applications.queries.calls import compare_with_call, get_call

@@ -8,12 +8,20 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.funding.agreements.domain import AgreementState
-from app.funding.applications import domain
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.applications.domain.states import (
+    GRANTED,
+    PENDING,
+    UNDECIDED,
+    ApplicationEvent,
+    ApplicationOutcome,
+    ApplicationState,
+    DecisionKind,
+)
 from app.funding.applying.domain import ExpectedSchedule
 from app.kernel.text.stepper import Step
 
-_S, _E = domain.ApplicationState, domain.ApplicationEvent
+_S, _E = ApplicationState, ApplicationEvent
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,10 +32,10 @@ class ProgressFacts:
     agreement.
     """
 
-    state: domain.ApplicationState
+    state: ApplicationState
     begun_on: date
-    taken: Mapping[domain.ApplicationEvent, date]
-    outcome: domain.ApplicationOutcome | None = None
+    taken: Mapping[ApplicationEvent, date]
+    outcome: ApplicationOutcome | None = None
     board_on: date | None = None
     agreed_on: date | None = None
     completion_open: bool = False
@@ -36,7 +44,7 @@ class ProgressFacts:
 
 
 # Each step's label, and the event whose date is shown under it.
-_STEPS: tuple[tuple[str, domain.ApplicationEvent | None], ...] = (
+_STEPS: tuple[tuple[str, ApplicationEvent | None], ...] = (
     ("Utkast", None),
     ("Inskickad", _E.SUBMIT),
     ("Registrering", _E.REGISTER),
@@ -81,9 +89,9 @@ def _build_ended_step(label: str, day: date | None) -> Step:
 def _build_office_step(progress: ProgressFacts, index: int, day: date | None) -> Step:
     label = _STEPS[index][0]
     current_index = _STEP_INDEX_BY_STATE[progress.state]
-    if index == _AGREEMENT and (progress.outcome is domain.ApplicationOutcome.REJECTED or progress.declined):
+    if index == _AGREEMENT and (progress.outcome is ApplicationOutcome.REJECTED or progress.declined):
         return Step(label, "skipped")
-    if index == _END and current_index == _AGREEMENT and progress.outcome is domain.ApplicationOutcome.REJECTED:
+    if index == _END and current_index == _AGREEMENT and progress.outcome is ApplicationOutcome.REJECTED:
         return Step(label, "current")
     if index < current_index:
         passed_over = index == _PREPARATION and day is None
@@ -106,7 +114,7 @@ class NextStepFacts:
     ``paragraph_without_ruling``: the label of a signed § whose decision nobody has entered.
     """
 
-    state: domain.ApplicationState
+    state: ApplicationState
     completion_open: bool = False
     answer_unread: bool = False
     on_paper: bool = False
@@ -117,7 +125,7 @@ class NextStepFacts:
     board_ahead: bool = False
     decision_stated: bool = False
     paragraph_without_ruling: str = ""
-    outcome: domain.ApplicationOutcome | None = None
+    outcome: ApplicationOutcome | None = None
     letter_sent: bool = False
     agreement: AgreementState | None = None
     letter_suffices: bool = False
@@ -175,7 +183,7 @@ _READ_OPINIONS = NextStep(
     "Medlemmarna är ombedda att yttra sig. Sedan tar gruppen ställning.",
     anchor="beredning",
 )
-_OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
+_OFFICE: Mapping[ApplicationState, tuple[NextStep, ...]] = {
     _S.SUBMITTED: (
         NextStep(
             "Markera som komplett",
@@ -225,12 +233,12 @@ def list_next_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
 
     While a request for completion is open, nothing else moves on.
     """
-    if facts.completion_open and facts.state in domain.PENDING:
+    if facts.completion_open and facts.state in PENDING:
         return (_WAIT,)
     office_steps = _list_office_steps(facts)
     if facts.is_board_initiated:  # there is nobody to ask
         office_steps = tuple(step for step in office_steps if step is not _ASK)
-    has_unread_answer = facts.answer_unread and facts.state in domain.PENDING
+    has_unread_answer = facts.answer_unread and facts.state in PENDING
     return (_READ_ANSWER, *office_steps) if has_unread_answer else office_steps
 
 
@@ -272,9 +280,9 @@ def _list_steps_before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
 def _list_steps_after_decision(facts: NextStepFacts) -> tuple[NextStep, ...]:
     """List the step after a decision: the letter, with or before any agreement (rule AGR)."""
     if not facts.letter_sent:
-        awaits_offer = facts.outcome in domain.GRANTED and facts.agreement in {None, AgreementState.DRAFT}
+        awaits_offer = facts.outcome in GRANTED and facts.agreement in {None, AgreementState.DRAFT}
         return (_SEND_BOTH, _LETTER) if awaits_offer and not facts.letter_suffices else (_LETTER,)
-    if facts.outcome is domain.ApplicationOutcome.REJECTED or facts.agreement is AgreementState.SIGNED:
+    if facts.outcome is ApplicationOutcome.REJECTED or facts.agreement is AgreementState.SIGNED:
         return ()
     return (_SIGNED if facts.agreement is AgreementState.OFFERED else _AGREE,)
 
@@ -284,7 +292,7 @@ _LABELS = ("Utkast", "Inskickad", "Beredning", "Styrelsen", "Beslut", "Överensk
 _APPLICANT_PREPARATION, _APPLICANT_BOARD, _APPLICANT_AGREEMENT = 2, 3, 5
 _APPLICANT_STEP_INDEX_BY_STATE = {
     _S.DRAFT: 0,
-    **dict.fromkeys(domain.PENDING, _APPLICANT_PREPARATION),
+    **dict.fromkeys(PENDING, _APPLICANT_PREPARATION),
     _S.ON_AGENDA: _APPLICANT_BOARD,
     _S.DECIDED: _APPLICANT_AGREEMENT,
     _S.CLOSED: len(_LABELS),
@@ -299,13 +307,13 @@ class ApplicantFacts:
     ``letter_sent`` when the decision has been e-mailed.
     """
 
-    state: domain.ApplicationState
+    state: ApplicationState
     begun_on: date
-    taken: Mapping[domain.ApplicationEvent, date]
+    taken: Mapping[ApplicationEvent, date]
     # The expected dates of preparation and decision.
     promise: ExpectedSchedule = _NO_SCHEDULE
     completion_open: bool = False
-    outcome: domain.ApplicationOutcome | None = None
+    outcome: ApplicationOutcome | None = None
     decided_on: date | None = None
     agreement: AgreementState | None = None
     agreed_on: date | None = None
@@ -314,7 +322,7 @@ class ApplicantFacts:
     called_off: bool = False
     letter_sent: bool = False
     declined: bool = False
-    last_decision: domain.DecisionKind | None = None
+    last_decision: DecisionKind | None = None
 
 
 def build_applicant_steps(facts: ApplicantFacts) -> tuple[Step, ...]:
@@ -339,9 +347,9 @@ def build_applicant_steps(facts: ApplicantFacts) -> tuple[Step, ...]:
 
 def _build_applicant_step(facts: ApplicantFacts, index: int, label: str, day: date | None) -> Step:
     current_index = _APPLICANT_STEP_INDEX_BY_STATE[facts.state]
-    if index == _APPLICANT_AGREEMENT and (facts.outcome is domain.ApplicationOutcome.REJECTED or facts.declined):
+    if index == _APPLICANT_AGREEMENT and (facts.outcome is ApplicationOutcome.REJECTED or facts.declined):
         return Step(label, "skipped")
-    if facts.state is _S.DECIDED and facts.outcome is domain.ApplicationOutcome.REJECTED:
+    if facts.state is _S.DECIDED and facts.outcome is ApplicationOutcome.REJECTED:
         current_index = len(_LABELS) - 1
     if index < current_index:
         return Step(label, "done", day)
@@ -366,9 +374,9 @@ def get_next_applicant_action(facts: ApplicantFacts) -> ApplicantAction:
     """Return the applicant's next action, which may be to wait or nothing."""
     if facts.state is _S.DRAFT:
         return _get_draft_action(facts)
-    if facts.completion_open and facts.state in domain.PENDING:
+    if facts.completion_open and facts.state in PENDING:
         return ApplicantAction.COMPLETE
-    if facts.state in domain.UNDECIDED:
+    if facts.state in UNDECIDED:
         return ApplicantAction.WAIT
     if facts.state is not _S.DECIDED:
         return ApplicantAction.NOTHING

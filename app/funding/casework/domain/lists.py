@@ -7,8 +7,8 @@ from enum import StrEnum
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from app.funding.applications import domain
-from app.funding.applications.domain import ENDED, PENDING, grant_changes
+from app.funding.applications.domain import grant_changes, states
+from app.funding.applications.domain.states import ENDED, PENDING
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.initiatives.domain import InitiativeState, get_signed_status
 from app.kernel.core.clock import local_date
@@ -34,12 +34,12 @@ STATE_GROUP_LABELS = {
 }
 STATES_BY_GROUP = {
     StateGroup.PENDING: PENDING,
-    StateGroup.ON_AGENDA: frozenset({domain.ApplicationState.ON_AGENDA}),
+    StateGroup.ON_AGENDA: frozenset({states.ApplicationState.ON_AGENDA}),
     StateGroup.ENDED: ENDED,
 }
 OUTCOMES_BY_GROUP = {
-    StateGroup.GRANTED: domain.GRANTED,
-    StateGroup.REJECTED: frozenset({domain.ApplicationOutcome.REJECTED}),
+    StateGroup.GRANTED: states.GRANTED,
+    StateGroup.REJECTED: frozenset({states.ApplicationOutcome.REJECTED}),
 }
 
 
@@ -50,8 +50,8 @@ class ApplicationFilter:
     text: str = ""
     year: int | None = None  # of submission
     standing: StateGroup | None = None
-    kind: domain.ApplicationKind | None = None
-    direction: domain.InitiativeDirection | None = None
+    kind: states.ApplicationKind | None = None
+    direction: states.InitiativeDirection | None = None
     municipality: str = ""
 
     @property
@@ -78,10 +78,10 @@ class ApplicationListRow(NamedTuple):
     name: str
     organisation: str
     organisation_number: str
-    kind: domain.ApplicationKind
-    direction: domain.InitiativeDirection | None
-    state: domain.ApplicationState
-    outcome: domain.ApplicationOutcome | None
+    kind: states.ApplicationKind
+    direction: states.InitiativeDirection | None
+    state: states.ApplicationState
+    outcome: states.ApplicationOutcome | None
     applied_ore: int
     granted_ore: int | None
     submitted_at: datetime | None
@@ -91,7 +91,7 @@ class ApplicationListRow(NamedTuple):
     paragraph_label: str
     completion_open: bool = False
     declined_on: date | None = None
-    last_decision: domain.DecisionKind | None = None
+    last_decision: states.DecisionKind | None = None
     topic: str | None = None
     adds_time: bool = False
     # Of the initiative that it is signed into, if the viewer may read that.
@@ -110,8 +110,8 @@ class ApplicationListRow(NamedTuple):
     def word(self) -> str:
         """The application's own label, for the export: declined by the applicant, else outcome, else state."""
         if self.declined_on:
-            return domain.DECLINED_WORD
-        return domain.OUTCOME_WORDS[self.outcome] if self.outcome else domain.OFFICE_WORDS[self.state]
+            return states.DECLINED_WORD
+        return states.OUTCOME_WORDS[self.outcome] if self.outcome else states.OFFICE_WORDS[self.state]
 
     def get_status(self, today: date, *, for_applicant: bool) -> tuple[str, str]:
         """Return the grant's status as (icon, label), as its own pages show it."""
@@ -153,8 +153,8 @@ def build_export_row(application: ApplicationListRow) -> tuple[Cell, ...]:
         application.name,
         application.organisation,
         application.organisation_number,
-        domain.KIND_WORDS[application.kind],
-        domain.DIRECTION_WORDS[application.direction] if application.direction else "",
+        states.KIND_WORDS[application.kind],
+        states.DIRECTION_WORDS[application.direction] if application.direction else "",
         local_date(application.submitted_at) if application.submitted_at else None,
         application.word,
         Ore(application.applied_ore),

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, Content
 from app.funding.applications.domain.grant_changes import (
@@ -22,6 +21,7 @@ from app.funding.applications.domain.grant_changes import (
     compute_requested_grant,
     sum_by_year,
 )
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.kernel.core.errors import DomainError
 
 SENTENCES = {

@@ -2,10 +2,10 @@
 
 from dataclasses import dataclass
 
-from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.applications.domain import states
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, DecisionKind
 
-_ICONS = {ApplicationState.DRAFT: "draft"} | dict.fromkeys(domain.ENDED, "skipped")
+_ICONS = {ApplicationState.DRAFT: "draft"} | dict.fromkeys(states.ENDED, "skipped")
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,15 +25,15 @@ def get_grant_status(facts: StatusFacts, *, for_applicant: bool) -> tuple[str, s
     if facts.initiative_status:
         return facts.initiative_status
     if facts.is_declined:
-        return "skipped", domain.DECLINED_WORD
+        return "skipped", states.DECLINED_WORD
     if facts.outcome:
-        icon = "done" if facts.outcome in domain.GRANTED else "rejected"
-        return icon, domain.OUTCOME_WORDS[facts.outcome]
-    awaits_completion = facts.completion_open and facts.state in domain.PENDING
+        icon = "done" if facts.outcome in states.GRANTED else "rejected"
+        return icon, states.OUTCOME_WORDS[facts.outcome]
+    awaits_completion = facts.completion_open and facts.state in states.PENDING
     icon = "warning" if awaits_completion else _ICONS.get(facts.state, "current")
     if for_applicant:
-        return icon, domain.get_applicant_status_label(
+        return icon, states.get_applicant_status_label(
             facts.state, completion_open=facts.completion_open, last_decision=facts.last_decision
         )
-    label = "Väntar på komplettering" if awaits_completion else domain.OFFICE_WORDS[facts.state]
+    label = "Väntar på komplettering" if awaits_completion else states.OFFICE_WORDS[facts.state]
     return icon, label

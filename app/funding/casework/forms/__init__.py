@@ -6,8 +6,7 @@ from typing import Any, Self
 
 from wtforms import BooleanField, SearchField, SelectField
 
-from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationKind, InitiativeDirection
+from app.funding.applications.domain.states import DIRECTION_WORDS, KIND_WORDS, ApplicationKind, InitiativeDirection
 from app.funding.applications.forms import NumbersForm
 from app.funding.casework.domain.lists import STATE_GROUP_LABELS, ApplicationFilter, StateGroup
 from app.kernel.http.forms import Form, LongTextField, TextField
@@ -59,8 +58,8 @@ class ListForm(Form):
     text = SearchField("Sök", filters=[clean_query], description="Namn, sökande eller diarienummer.")
     year = _create_filter_field("Inkommen år", {})
     standing = _create_filter_field("Status", STATE_GROUP_LABELS)
-    kind = _create_filter_field("Typ", domain.KIND_WORDS)
-    direction = _create_filter_field("Inriktning", domain.DIRECTION_WORDS)
+    kind = _create_filter_field("Typ", KIND_WORDS)
+    direction = _create_filter_field("Inriktning", DIRECTION_WORDS)
     municipality = _create_filter_field("Kommun", {})
 
     @classmethod

@@ -10,11 +10,11 @@ from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.register.models import Record, RecordFile
 from app.decisions.matters.queries.shared_paragraphs import holds_record
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.models import Agreement
-from app.funding.applications import domain
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.rulings.domain import GRANTING
+from app.funding.rulings.domain.ruling import GRANTING
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter, RecordedDecision
 from app.funding.rulings.queries import AWAITS_RULING
 from app.kernel.core import clock
@@ -28,7 +28,7 @@ _IS_REVISION = ApplicationDecision.cause != ""
 # Tabling needs no letter, nor does anything but a grant if nobody has applied. What replaces another decision does.
 _NEEDS_LETTER = _IS_REVISION | case(
     (Application.is_board_initiated, ApplicationDecision.kind.in_(sorted(GRANTING))),
-    else_=ApplicationDecision.kind != domain.DecisionKind.TABLE,
+    else_=ApplicationDecision.kind != DecisionKind.TABLE,
 )
 _IN_EFFECT_SINCE = case((_IS_REVISION, ApplicationDecision.written_at), else_=RecordedDecision.recorded_at)
 _IS_OFFERED = exists().where(Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED)
@@ -111,9 +111,7 @@ def _select_awaiting_stated_decision() -> Select[*tuple[Any, ...]]:
     return _select_waiting_columns(
         select(Application)
         .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
-        .where(
-            Application.state == domain.ApplicationState.ON_AGENDA, RecordedDecision.round.is_not(None), AWAITS_RULING
-        ),
+        .where(Application.state == ApplicationState.ON_AGENDA, RecordedDecision.round.is_not(None), AWAITS_RULING),
         since=RecordedDecision.recorded_at.expression,
     )
 
@@ -147,8 +145,8 @@ def list_awaiting_agreement(session: Session) -> list[WaitingAfterRow]:
 def _select_awaiting_agreement() -> Select[*tuple[Any, ...]]:
     return _select_waiting_columns(
         _select_with_effective_decision().where(
-            Application.state == domain.ApplicationState.DECIDED,
-            Application.outcome.in_((domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)),
+            Application.state == ApplicationState.DECIDED,
+            Application.outcome.in_((ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_PART)),
             ApplicationDecision.record_id == Application.decision_record_id,
             ~_IS_OFFERED | _IS_HANDED_IN,
             ~Application.letter_suffices,

@@ -4,8 +4,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_board
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.funding_cases import is_about_terms
+from app.association.register.domain.matters import DecisionRecorded
 from app.decisions.matters.queries import describe_paragraph, missing_rulings, shared_paragraphs
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.models import Paragraph

@@ -15,7 +15,15 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.register import queries as register
 from app.association.register.models import Case
-from app.funding.applications import domain, models, queries
+from app.funding.applications import models, queries
+from app.funding.applications.domain.states import (
+    GRANTED,
+    ONGOING,
+    ApplicationKind,
+    ApplicationState,
+    CompletionState,
+    InitiativeDirection,
+)
 from app.funding.applications.models import Application, AppliedYear, Call, Submission
 from app.funding.applications.queries import build_visibility_filter
 from app.funding.applications.queries.calls import list_open_calls
@@ -69,7 +77,7 @@ def _select_list_columns(actor: Actor) -> Select[*tuple[Any, ...]]:
         select(models.CompletionRequest.id)
         .where(
             models.CompletionRequest.application_id == Application.id,
-            models.CompletionRequest.state == domain.CompletionState.OPEN,
+            models.CompletionRequest.state == CompletionState.OPEN,
         )
         .exists()
         .label("completion_open"),
@@ -191,10 +199,10 @@ def list_finished(session: Session, actor: Actor, page: int) -> list[Application
 def _is_in_progress(session: Session) -> ColumnElement[bool]:
     """Hold for an application that is undecided, or whose decision letter or agreement is still to come."""
     is_signed = Application.id.in_(select(select_signed_applications().c.application_id))
-    is_granted = Application.outcome.is_not(None) & Application.outcome.in_(sorted(domain.GRANTED)) & _NOT_DECLINED
+    is_granted = Application.outcome.is_not(None) & Application.outcome.in_(sorted(GRANTED)) & _NOT_DECLINED
     awaits_letter = Application.id.in_([row.application_id for row in list_awaiting_letter(session)])
-    is_pending = (Application.state == domain.ApplicationState.DECIDED) & ~is_signed & (is_granted | awaits_letter)
-    return Application.state.in_(sorted(domain.ONGOING)) | is_pending
+    is_pending = (Application.state == ApplicationState.DECIDED) & ~is_signed & (is_granted | awaits_letter)
+    return Application.state.in_(sorted(ONGOING)) | is_pending
 
 
 def list_submission_years(session: Session) -> tuple[int, ...]:
@@ -235,8 +243,8 @@ _GRANTED = func.sum(case((_NOT_DECLINED, func.coalesce(Application.granted_ore, 
 class KindSum(NamedTuple):
     """What applications of one kind and direction sum to, in öre."""
 
-    kind: domain.ApplicationKind
-    direction: domain.InitiativeDirection | None
+    kind: ApplicationKind
+    direction: InitiativeDirection | None
     applied: int
     granted: int
 

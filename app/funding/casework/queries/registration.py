@@ -11,8 +11,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.documents.files.models import FileVersion
-from app.funding.applications.domain import UNDECIDED
 from app.funding.applications.domain.grant_changes import CHANGE_GRACE_PERIOD
+from app.funding.applications.domain.states import UNDECIDED
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_application_for_case
 from app.funding.applying.queries import list_applications_with

@@ -6,9 +6,10 @@ from datetime import date, timedelta
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 
-from app.funding.agreements.domain import AgreementEvent, AgreementState
+from app.funding.agreements.domain.states import AgreementEvent, AgreementState
 from app.funding.agreements.models import Agreement
-from app.funding.applications import domain
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import PENDING, ApplicationState, CompletionState
 from app.funding.applications.models import Application, Call, Collaborator, CompletionRequest
 from app.funding.applications.queries import HAS_LEFT, WORKS_ON
 from app.kernel.core import clock
@@ -22,7 +23,7 @@ def list_open_completion_requests(session: Session) -> Sequence[CompletionReques
     return session.scalars(
         select(CompletionRequest)
         .join(CompletionRequest.application)
-        .where(CompletionRequest.state == domain.CompletionState.OPEN, Application.state.in_(domain.PENDING))
+        .where(CompletionRequest.state == CompletionState.OPEN, Application.state.in_(PENDING))
         .options(joinedload(CompletionRequest.application), selectinload(CompletionRequest.points))
         .order_by(CompletionRequest.due_on, CompletionRequest.id)
     ).all()
@@ -35,7 +36,7 @@ def list_closing_drafts(session: Session, today: date) -> Sequence[tuple[Applica
         .outerjoin(Application.call)
         .options(contains_eager(Application.call))
         .where(
-            Application.state == domain.ApplicationState.DRAFT,
+            Application.state == ApplicationState.DRAFT,
             Application.on_paper.is_(False),
             or_(Application.reopened_until >= today, Call.closes_on >= today),
         )
@@ -63,11 +64,7 @@ def list_unsigned_agreements(session: Session, submitter_id: int | None = None) 
         .order_by(Agreement.id)
     )
     if submitter_id is not None:
-        is_submitter = (
-            Collaborator.person_id == submitter_id,
-            Collaborator.part == domain.WriterPart.SUBMIT,
-            ~HAS_LEFT,
-        )
+        is_submitter = (Collaborator.person_id == submitter_id, Collaborator.part == WriterPart.SUBMIT, ~HAS_LEFT)
         query = query.where(Agreement.application_id.in_(select(Application.id).where(WORKS_ON, *is_submitter)))
     sent = [(agreement, clock.local_date(offered_at)) for agreement, offered_at in session.execute(query)]
     return [(agreement, sent_on, sent_on + _TIME_TO_SIGN) for agreement, sent_on in sent]

@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.funding.applications import domain
+from app.funding.applications.domain.states import PENDING, ApplicationState, CompletionState
 from app.funding.applications.models import Application, Collaborator, CompletionRequest
 from app.funding.applications.queries import HAS_LEFT, WORKS_ON
 from app.funding.applying.models import Question
@@ -41,7 +41,7 @@ class WaitingRow:
 
     application_id: int
     name: str
-    state: domain.ApplicationState
+    state: ApplicationState
     submitted_at: datetime
     number: int | None
     due_on: date | None
@@ -50,18 +50,18 @@ class WaitingRow:
 
 
 _WITH_THE_OFFICE = (
-    domain.ApplicationState.SUBMITTED,
-    domain.ApplicationState.REGISTERED,
-    domain.ApplicationState.READY_FOR_BOARD,
-    domain.ApplicationState.ON_AGENDA,  # if its proposal has changed
+    ApplicationState.SUBMITTED,
+    ApplicationState.REGISTERED,
+    ApplicationState.READY_FOR_BOARD,
+    ApplicationState.ON_AGENDA,  # if its proposal has changed
 )
 
 
 def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
     """Select waiting applications, with a row per open or unread completion request."""
-    unread = and_(CompletionRequest.state == domain.CompletionState.ANSWERED, CompletionRequest.read_at.is_(None))
-    waits = or_(CompletionRequest.state == domain.CompletionState.OPEN, unread)
-    waits &= Application.state != domain.ApplicationState.ON_AGENDA
+    unread = and_(CompletionRequest.state == CompletionState.ANSWERED, CompletionRequest.read_at.is_(None))
+    waits = or_(CompletionRequest.state == CompletionState.OPEN, unread)
+    waits &= Application.state != ApplicationState.ON_AGENDA
     return (
         select(
             Application.id.label("application_id"),
@@ -77,8 +77,8 @@ def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
         .where(
             or_(
                 Application.state.in_(_WITH_THE_OFFICE),
-                and_(Application.state == domain.ApplicationState.DRAFT, Application.on_paper),
-                and_(Application.state.in_(sorted(domain.PENDING)), CompletionRequest.id.is_not(None)),
+                and_(Application.state == ApplicationState.DRAFT, Application.on_paper),
+                and_(Application.state.in_(sorted(PENDING)), CompletionRequest.id.is_not(None)),
             )
         )
         .order_by(Application.submitted_at, Application.id, CompletionRequest.number)
@@ -99,6 +99,6 @@ def list_own_open_completions(session: Session, person_id: int) -> list[WaitingR
     """List the open completion requests of applications that a person collaborates on."""
     joined = _select_waiting_rows().join(Collaborator, WORKS_ON)
     query = joined.where(
-        Collaborator.person_id == person_id, ~HAS_LEFT, CompletionRequest.state == domain.CompletionState.OPEN
+        Collaborator.person_id == person_id, ~HAS_LEFT, CompletionRequest.state == CompletionState.OPEN
     )
     return db.fetch_all(session, WaitingRow, query)

@@ -8,14 +8,16 @@ from typing import Any
 from sqlalchemy import and_, or_, select
 from sqlalchemy.orm import Session
 
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.models import Agreement
-from app.funding.applications import domain, models
+from app.funding.applications import models
+from app.funding.applications.domain.access import WRITERS_PRIVATE_ACTIONS
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applying.queries import INVITATION_SUBJECT
 from app.funding.preparation.domain import TO_GROUP, TO_GROUP_NO_MORE
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import Stage
+from app.funding.rulings.domain.ruling import Stage
 from app.kernel.core import clock
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import AuditEntry
@@ -32,7 +34,7 @@ class HandlingProgress:
     ``taken`` has the latest date of each of the application's events.
     """
 
-    taken: dict[domain.ApplicationEvent, date]
+    taken: dict[ApplicationEvent, date]
     proposal_made: bool = False
     board_on: date | None = None
     decision_stated: bool = False
@@ -42,17 +44,17 @@ class HandlingProgress:
     agreed_on: date | None = None
 
 
-def map_event_days(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
+def map_event_days(session: Session, application: Application) -> dict[ApplicationEvent, date]:
     """Map each of the application's events to the date that it last happened."""
     days = {
-        domain.ApplicationEvent(state_change.event): clock.local_date(state_change.at)
+        ApplicationEvent(state_change.event): clock.local_date(state_change.at)
         for state_change in audit_log.list_state_changes(session, application)
     }
     # A revised decision can undo these two steps.
-    if application.state is not domain.ApplicationState.CLOSED:
-        days.pop(domain.ApplicationEvent.CLOSE, None)
+    if application.state is not ApplicationState.CLOSED:
+        days.pop(ApplicationEvent.CLOSE, None)
     if application.outcome is None:
-        days.pop(domain.ApplicationEvent.DECIDE, None)
+        days.pop(ApplicationEvent.DECIDE, None)
     return days
 
 
@@ -73,14 +75,14 @@ def load_handling_progress(session: Session, application: Application) -> Handli
     # What was referred back or tabled is decided; the next proposal begins a round of its own.
     settled = any(ruling.record_id is not None for ruling in latest_round)
     stages = () if settled else [ruling.stage for ruling in latest_round]
-    on_agenda = application.state is domain.ApplicationState.ON_AGENDA
+    on_agenda = application.state is ApplicationState.ON_AGENDA
     unruled = ruling_queries.find_paragraph_awaiting_ruling(session, application) if on_agenda else None
     agreement, agreed_on = get_agreement_status(session, application.id)
     days = map_event_days(session, application)
     if application.submitted_at is not None:
-        days[domain.ApplicationEvent.SUBMIT] = clock.local_date(application.submitted_at)
+        days[ApplicationEvent.SUBMIT] = clock.local_date(application.submitted_at)
     if application.decided_on is not None:
-        days[domain.ApplicationEvent.DECIDE] = application.decided_on
+        days[ApplicationEvent.DECIDE] = application.decided_on
     return HandlingProgress(
         taken=days,
         proposal_made=Stage.PROPOSAL in stages,
@@ -106,7 +108,7 @@ def list_events(session: Session, application_id: int, only: Sequence[str] = ())
         and_(AuditEntry.subject_type == table, AuditEntry.subject_id.in_(ids))
         for table, ids in {Application.__tablename__: [application_id], **child_ids_by_table}.items()
     )
-    action_filter = AuditEntry.action.in_(only) if only else AuditEntry.action.not_in(domain.WRITERS_PRIVATE_ACTIONS)
+    action_filter = AuditEntry.action.in_(only) if only else AuditEntry.action.not_in(WRITERS_PRIVATE_ACTIONS)
     query = select(AuditEntry).where(action_filter, or_(*subject_filters)).order_by(AuditEntry.id.desc())
     return session.scalars(query.limit(MAX_EVENTS)).all()
 

@@ -13,19 +13,21 @@ from app.documents.screening import queries as screening
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import build_agreement_context
-from app.funding.agreements.domain import AgreementState, Terms
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.agreements.domain.terms import Terms
 from app.funding.agreements.queries import by_letter, drafts, signatory
 from app.funding.agreements.routes import notes
-from app.funding.applications import domain, notifications
+from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.casework.queries import after_decision
 from app.funding.casework.routes import deliveries
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import GRANTING
+from app.funding.rulings.domain.ruling import GRANTING
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import format_error
@@ -78,9 +80,7 @@ def _build_letter_row(session: Session, actor: Actor, decision: ApplicationDecis
     row = Row(f"letter-{application.id}", Topic.LETTER, f"Beslutsmeddelande om {application.title}")
     if sent := ruling_queries.find_letter(session, decision.id):
         return _describe_sent_letter(session, replace(row, actions=[Action("Läs beslutsmeddelandet", href)]), sent)
-    is_news = (
-        decision.kind in GRANTING if application.is_board_initiated else decision.kind is not domain.DecisionKind.TABLE
-    )
+    is_news = decision.kind in GRANTING if application.is_board_initiated else decision.kind is not DecisionKind.TABLE
     if not (is_news or decision.cause) or application.declined_on:
         return None
     if held := _hold_for_doubts(session, replace(row, state="Inte skickat"), application):

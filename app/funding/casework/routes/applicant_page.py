@@ -7,13 +7,15 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import format_mid_sentence, strip_abbreviation
+from app.association.organisation.domain.bodies import format_mid_sentence, strip_abbreviation
 from app.association.register.services.hooks import decisions_published
-from app.decisions.notice_board import services as notice_board
+from app.decisions.notice_board.services import postings
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements.domain import AgreementState
-from app.funding.applications import domain, policies, queries
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.applications import policies, queries
+from app.funding.applications.domain.access import PART_WORDS, WRITING_ACTIONS, Access
 from app.funding.applications.domain.call_form import FILES
+from app.funding.applications.domain.states import SETTLED, UNDECIDED, ApplicationOutcome, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.queries import list_attachments
 from app.funding.applications.queries.calls import find_call_changes
@@ -32,7 +34,7 @@ from app.funding.casework.routes.home import build_application_home
 from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import BOARD_INITIATED_SENTENCE, OUTCOME_SENTENCES
+from app.funding.rulings.domain.clauses import BOARD_INITIATED_SENTENCE, OUTCOME_SENTENCES
 from app.funding.rulings.queries.cases import list_own_clauses
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -75,7 +77,7 @@ _SECTION_WORDS = {
 }
 # The applicant's own actions; the office's handling is not shown here.
 _APPLICANT_LOG_ACTIONS = (
-    *domain.WRITING_ACTIONS,
+    *WRITING_ACTIONS,
     "application.change_call",
     "application.reopen",
     "application.resume",
@@ -85,9 +87,9 @@ _APPLICANT_LOG_ACTIONS = (
 )
 
 
-def render_applicant_page(session: Session, application: Application, access: domain.Access, actor: Actor) -> str:
+def render_applicant_page(session: Session, application: Application, access: Access, actor: Actor) -> str:
     """Render an application's page for one of its collaborators."""
-    is_draft = application.state is domain.ApplicationState.DRAFT
+    is_draft = application.state is ApplicationState.DRAFT
     draft_check = check_answers(session, application) if is_draft else None
     facts = _load_applicant_facts(session, application, access, draft_check)
     action = journey.get_next_applicant_action(facts)
@@ -120,7 +122,7 @@ def render_applicant_page(session: Session, application: Application, access: do
         decision=decision,
         clauses=list_own_clauses(session, *effect) if effect else (),
         comparison=ruling_queries.build_comparison(session, application),
-        put_off=effect if application.state in domain.UNDECIDED and facts.last_decision else None,
+        put_off=effect if application.state in UNDECIDED and facts.last_decision else None,
         may_decline=can_submit and application.awaits_agreement and may_decline(session, actor, application),
         decision_links=_list_decision_links(session, application, facts, action),
         refused=_load_rejection_details(session, application),
@@ -134,18 +136,18 @@ def render_applicant_page(session: Session, application: Application, access: do
         messages=() if is_former else workspace.list_messages(session, application),
         entries=workspace.list_events(session, application.id, _APPLICANT_LOG_ACTIONS),
         may_attach=may_write and access.can_edit_page(FILES),
-        may_withdraw=can_submit and application.state not in domain.SETTLED,
+        may_withdraw=can_submit and application.state not in SETTLED,
     )
 
 
 def _load_rejection_details(session: Session, application: Application) -> dict[str, Any] | None:
     """Return the rejection letter, appeal deadline and open calls, once the letter is sent."""
-    rejected = application.outcome is domain.ApplicationOutcome.REJECTED
+    rejected = application.outcome is ApplicationOutcome.REJECTED
     sent_letter = ruling_queries.find_sent_letter(session, application.id) if rejected else None
     if sent_letter is None or sent_letter.file_version.data is None:
         return None
     cited = application.decision_cited
-    last_day = notice_board.find_last_day_to_appeal(session, cited.record_id)
+    last_day = postings.find_last_day_to_appeal(session, cited.record_id)
     published = [urls[cited] for urls in decisions_published(session, [cited]) if cited in urls]
     return {
         "letter": sent_letter.file_version.data,
@@ -158,7 +160,7 @@ def _load_rejection_details(session: Session, application: Application) -> dict[
 
 
 def _load_applicant_facts(
-    session: Session, application: Application, access: domain.Access, draft_check: CheckResult | None
+    session: Session, application: Application, access: Access, draft_check: CheckResult | None
 ) -> ApplicantFacts:
     agreement, agreed_on = workspace.get_agreement_status(session, application.id)
     decision = ruling_queries.find_decision_in_effect(session, application.id)
@@ -199,7 +201,7 @@ def build_question_rows(session: Session, application_id: int) -> list[dict[str,
 def build_collaborator_rows(session: Session, application_id: int) -> list[dict[str, str]]:
     """Build a display row with name and part for each current collaborator."""
     return [
-        {"name": collaborator.person.name, "note": domain.PART_WORDS[collaborator.part]}
+        {"name": collaborator.person.name, "note": PART_WORDS[collaborator.part]}
         for collaborator in queries.list_collaborators(session, application_id)
     ]
 
@@ -225,7 +227,7 @@ def _build_next_step(
     """Build the next step's button and explanation; only text when there is no link."""
     if action is ApplicantAction.WAIT:
         return {"text": f"Ni behöver inte göra något nu. {describe_next_steps(facts.promise)}".strip()}
-    awaits_letter = application.state is domain.ApplicationState.DECIDED and not facts.letter_sent
+    awaits_letter = application.state is ApplicationState.DECIDED and not facts.letter_sent
     if action is ApplicantAction.NOTHING and awaits_letter:
         return {"text": "Beslutet skickas till er med e-post."}
     agreement = agreement_queries.find_agreement(session, application.id) if action is ApplicantAction.SIGN else None
@@ -276,7 +278,7 @@ def _build_section_rows(application: Application, draft_check: CheckResult) -> l
 
 
 @application_view(f"{ONE}/besked", policies.READ_APPLICATION)
-def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
+def sent_letter(application: Application, _: Access) -> ViewResponse:
     """Show the decision letter as it was sent; 404 before that (rule DEC)."""
     letter = db.or_404(ruling_queries.find_sent_letter(db.session(), application.id))
     context = db.or_404(letter.file_version.data)
@@ -284,7 +286,7 @@ def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
 
 
 @application_view(f"{ONE}/yttranden", policies.READ_APPLICATION)
-def given_opinions(application: Application, _: domain.Access) -> ViewResponse:
+def given_opinions(application: Application, _: Access) -> ViewResponse:
     """Show the opinions, public records since the § was attested; 404 before."""
     session = db.session()
     if application.outcome is None:

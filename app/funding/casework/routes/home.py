@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 from flask import url_for
 
 from app.funding.applications import policies, queries
-from app.funding.applications.domain import Access, DecisionKind
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
 from app.funding.initiatives import queries as initiatives

@@ -7,7 +7,8 @@ from flask import flash, request
 from sqlalchemy.orm import Session
 
 from app.funding.applications import policies, queries, routes
-from app.funding.applications.domain import SETTLED, Access
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import SETTLED
 from app.funding.applications.models import Application
 from app.funding.casework.forms import DismissForm, PartiesForm
 from app.funding.casework.services import intake

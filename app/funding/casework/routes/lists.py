@@ -9,9 +9,9 @@ from werkzeug.datastructures import MultiDict
 
 from app.association.organisation.queries import get_hidden_features
 from app.association.organisation.queries.tasks import map_next_steps
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.funding.applications import policies, routes
-from app.funding.applications.domain import DIRECTION_WORDS, KIND_WORDS
+from app.funding.applications.domain.states import DIRECTION_WORDS, KIND_WORDS
 from app.funding.casework.domain import lists as list_rules
 from app.funding.casework.domain import own_answers
 from app.funding.casework.domain.lists import ApplicationFilter, Bar, Span
@@ -24,7 +24,7 @@ from app.funding.initiatives.queries import list_initiatives
 from app.funding.initiatives.routes import get_status
 from app.funding.initiatives.routes import pages as initiative_pages
 from app.funding.ledger.queries import map_granted_totals
-from app.funding.reports.queries import load_schedules
+from app.funding.reports.queries.schedules import load_schedules
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_preparatory_member
 from app.kernel.core.features import Feature

@@ -5,7 +5,7 @@ import json
 from flask import Blueprint, Response, render_template, request
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import DecisionCited
+from app.association.register.domain.matters import DecisionCited
 from app.association.register.services.hooks import decisions_published
 from app.funding.applications import policies
 from app.funding.casework.queries import lists

@@ -21,8 +21,8 @@ from app.association.saved_mail.queries.kinship import find_kinship
 from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, detect_incoming_type, format_size
 from app.documents.files.queries import get_file_version
 from app.funding.agreements.queries import in_force
-from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.grant_changes import describe_applied_amount
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.queries import calls as call_queries

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import compute_registration_deadline
+from app.association.register.domain.records import compute_registration_deadline
 from app.decisions.after_meeting.domain import Topic, build_task
-from app.funding.applications.domain import ApplicationState, OpinionState
 from app.funding.applications.domain.opinions import Unity
+from app.funding.applications.domain.states import ApplicationState, OpinionState
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
 from app.funding.applying.queries import list_own_drafts

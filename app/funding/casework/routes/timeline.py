@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from flask import url_for
 
 from app.association.register.services.hooks import map_decision_urls
-from app.funding.applications.domain import STANCE_WORDS
 from app.funding.applications.domain.grant_changes import describe_applied_amount
+from app.funding.applications.domain.states import STANCE_WORDS
 from app.funding.applications.models import Application
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
@@ -20,7 +20,7 @@ from app.funding.payments.queries.plans import find_next_payment_day
 from app.funding.payments.queries.settlements import find_settlement_day
 from app.funding.preparation.queries import list_rounds
 from app.funding.reports.domain import ReportState
-from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.schedules import get_schedule
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.core.todo import Task

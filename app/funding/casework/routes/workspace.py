@@ -8,16 +8,25 @@ from flask import make_response, redirect, render_template, request, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CasePanel, compute_registration_deadline
+from app.association.register.domain.matters import CasePanel
+from app.association.register.domain.records import compute_registration_deadline
 from app.association.register.services.hooks import map_decision_urls
 from app.decisions.matters.queries.shared_paragraphs import find_shared
 from app.decisions.matters.routes import list_between_notes
 from app.funding.agreements import queries as agreement_queries
-from app.funding.applications import domain, policies, queries, routes
-from app.funding.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
+from app.funding.applications import policies, queries, routes
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.call_form import FILES, FormPreset
 from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.grant_changes import describe_applied_amount
+from app.funding.applications.domain.states import (
+    GRANTED,
+    PENDING,
+    UNDECIDED,
+    ApplicationState,
+    CompletionState,
+    DecisionKind,
+)
 from app.funding.applications.models import Application, CompletionRequest, Opinion, Preparation
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.domain.checks import PARTIES_CODE
@@ -39,7 +48,8 @@ from app.funding.preparation.routes.application_page import build_document, list
 from app.funding.preparation.services.opinions import member_opinions
 from app.funding.preparation.services.opinions.next_group import list_next_groups
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
+from app.funding.rulings.domain.clauses import summarize_ruling
+from app.funding.rulings.domain.ruling import Ruling, get_full_amounts
 from app.funding.rulings.queries import agenda as placed_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import proposals
@@ -298,7 +308,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     may_have_unsent = access.completion_open or application.state is ApplicationState.WITHDRAWN
     content = (queries.get_effective_answers if may_have_unsent else queries.get_answers)(session, application.id)
     completion_requests = queries.list_completion_requests(session, application.id)
-    is_pending = application.state in domain.PENDING
+    is_pending = application.state in PENDING
     is_on_agenda = application.state is ApplicationState.ON_AGENDA
     rounds = _list_shown_rounds(session, access, actor)
     latest_round = rounds[0].round if rounds else None
@@ -321,7 +331,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
-        doubts=() if application.state in domain.UNDECIDED else list_doubts(session, [application.id]),
+        doubts=() if application.state in UNDECIDED else list_doubts(session, [application.id]),
         application=application,
         document=build_document(session, application, content, files),
         completions=completion_requests if rounds else (),

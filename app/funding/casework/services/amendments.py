@@ -13,9 +13,9 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements.exchange import merge_answers
 from app.funding.applications import queries
-from app.funding.applications.domain import RECEIVED_TITLE, UNDECIDED, ApplicationState
 from app.funding.applications.domain.answer_diff import compare_answers
 from app.funding.applications.domain.form import Content
+from app.funding.applications.domain.states import RECEIVED_TITLE, UNDECIDED, ApplicationState
 from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applications.notifications import get_screening_place, list_contacts
 from app.funding.applications.services import IN_ANSWERS, record_audit, require_no_personal_numbers

@@ -15,9 +15,9 @@ from app.decisions.matters.queries import shared_paragraphs
 from app.decisions.matters.services import late_rulings
 from app.decisions.matters.services.matter import find_matter
 from app.funding.applications import queries, services
-from app.funding.applications.domain import ApplicationEvent, ApplicationState
 from app.funding.applications.domain.call_form import serialize_form
 from app.funding.applications.domain.grant_changes import Grant, compute_requested_grant
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applying.services import corrections, submissions
 from app.funding.casework.domain import board_initiative as rules

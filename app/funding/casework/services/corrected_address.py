@@ -8,8 +8,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.bounces.services import Misaddressed
-from app.association.register.domain import RecordDirection
-from app.funding.agreements.domain import AgreementState
+from app.association.register.domain.records import RecordDirection
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.queries import find_agreement
 from app.funding.applications import notifications
 from app.funding.applications.models import Application

@@ -3,11 +3,20 @@
 from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.domain.records import CaseState, RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import hooks as register_hooks
 from app.funding.agreements.queries.in_force import find_in_force_in_chain
-from app.funding.applications import domain, notifications, queries, services
+from app.funding.applications import notifications, queries, services
+from app.funding.applications.domain.states import (
+    ENDED,
+    SETTLED,
+    ApplicationEvent,
+    ApplicationState,
+    CompletionEvent,
+    CompletionState,
+    DecisionKind,
+)
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application, record_audit, register_in_case
 from app.funding.applying.queries import find_change_obstacle
@@ -33,7 +42,7 @@ def register_application(session: Session, *, actor: Actor, application_id: int)
     """
     application = queries.get_application_for_update(session, application_id)
     log_text = f"registrerade {application.noun}"
-    advance_application(session, actor, application, domain.ApplicationEvent.REGISTER, log_text)
+    advance_application(session, actor, application, ApplicationEvent.REGISTER, log_text)
     case = application.case
     if case is not None and case.responsible_id is None:
         register_cases.edit_case(
@@ -64,10 +73,10 @@ def dismiss_application(
     application = queries.get_application_for_update(session, application_id)
     check_typed_text(session, application, reason=reason)
     log_text = f"avskrev {application.noun}: {reason}"
-    advance_application(session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason)
+    advance_application(session, actor, application, ApplicationEvent.DISMISS, log_text, reason=reason)
     if open_completion := queries.find_open_completion_request(session, application.id):
         log_text = "tog tillbaka begäran om komplettering"
-        services.advance_request(session, actor, open_completion, domain.CompletionEvent.WITHDRAW, log_text)
+        services.advance_request(session, actor, open_completion, CompletionEvent.WITHDRAW, log_text)
     application.reserved = False
     if not (is_own_slip and application.on_paper):
         record_text = f"Besked om att ansökan är avskriven: {reason}"
@@ -91,14 +100,14 @@ def resume_application(session: Session, *, actor: Actor, application_id: int) -
     application = queries.get_application_for_update(session, application_id)
     if application.case is None:
         raise DomainError("application.never_sent")
-    if application.extends_id is not None and application.state in domain.ENDED:
+    if application.extends_id is not None and application.state in ENDED:
         queries.get_application_for_update(session, application.extends_id)
         if obstacle := find_change_obstacle(session, application, find_in_force_in_chain(session, application)):
             raise obstacle
-    advance_application(session, actor, application, domain.ApplicationEvent.RESUME, "återupptog ansökan")
+    advance_application(session, actor, application, ApplicationEvent.RESUME, "återupptog ansökan")
     requests = queries.list_completion_requests(session, application.id)
     latest = max(requests, key=lambda request: request.number, default=None)
-    if latest and latest.state is domain.CompletionState.WITHDRAWN:
+    if latest and latest.state is CompletionState.WITHDRAWN:
         restore_last_submission(session, actor=actor, completion=latest)
     if application.case.state is not CaseState.OPEN:
         register_cases.reopen_case(session, actor=actor, case_id=application.case.id)
@@ -106,7 +115,7 @@ def resume_application(session: Session, *, actor: Actor, application_id: int) -
     email = render_email("funding/casework/email/resumed.txt", application=application)
     notifications.queue_emails(session, application, email)
     decision = find_decision_in_effect(session, application.id)
-    is_referred_back = decision is not None and decision.kind is domain.DecisionKind.REFER_BACK
+    is_referred_back = decision is not None and decision.kind is DecisionKind.REFER_BACK
     resume_preparation(session, actor, application, is_referred_back=is_referred_back)
     omitted_items.record_resumption(session, actor=actor, case_id=application.case.id)
     _return_to_begun_meeting(session, actor, application, application.case.id)
@@ -117,9 +126,9 @@ def _return_to_begun_meeting(session: Session, actor: Actor, application: Applic
     """Count a resumed application as on the agenda again, if an unsigned § still has its proposal."""
     if not any(treatment.is_proposed for treatment in list_open_treatments(session, case_id)):
         return
-    if application.state is domain.ApplicationState.REGISTERED:
+    if application.state is ApplicationState.REGISTERED:
         log_text = "lämnade ansökan till styrelsen igen"
-        advance_application(session, actor, application, domain.ApplicationEvent.MAKE_READY, log_text)
+        advance_application(session, actor, application, ApplicationEvent.MAKE_READY, log_text)
     register_hooks.treatment_changed(session, actor, case_id)
 
 
@@ -137,7 +146,7 @@ def set_reserved(session: Session, *, actor: Actor, application_id: int, reserve
         DomainError: ``application.not_pending`` for one that is decided or has ended.
     """
     application = queries.get_application_for_update(session, application_id)
-    if application.state in domain.SETTLED | {domain.ApplicationState.DRAFT}:
+    if application.state in SETTLED | {ApplicationState.DRAFT}:
         raise DomainError("application.not_pending")
     if application.reserved is not reserved:
         application.reserved = reserved
@@ -156,7 +165,7 @@ def override_parties(session: Session, *, actor: Actor, application_id: int, rea
     """
     reason = _require_reason(reason)
     application = queries.get_application_for_update(session, application_id)
-    if application.state in domain.SETTLED:
+    if application.state in SETTLED:
         raise DomainError("application.not_pending")
     application.parties_override = reason
     log_text = f"godtog att bara ett slags part deltar: {reason}"

@@ -7,14 +7,14 @@ where the application goes: to a group, onto a board meeting's agenda, or into a
 from sqlalchemy.orm import Session
 
 from app.association.register.services import hooks as register_hooks
-from app.funding.applications.domain import ApplicationEvent, DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationEvent, DecisionKind, Stance
 from app.funding.applications.models import Application
 from app.funding.applications.queries import get_case_id
 from app.funding.applications.services import advance_application
 from app.funding.casework.domain.registration import Destination, GivenPosition, Routing
 from app.funding.preparation.services.opinions import rounds
-from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import needs_division, place_years
+from app.funding.rulings.domain.ruling import Ruling, get_full_amounts
 from app.funding.rulings.queries import list_applied_lines
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock

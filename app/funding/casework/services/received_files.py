@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.inbox import queries as inbox_queries
 from app.association.inbox import services as inbox
-from app.association.register.domain import RecordDirection, RecordFacts
+from app.association.register.domain.records import RecordDirection, RecordFacts
 from app.association.saved_mail import services as saved_mail
 from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, get_extension

@@ -8,15 +8,15 @@ application passes through the same steps as one that is sent on the web: draft,
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_association
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.files.domain import choose_annex_title
 from app.documents.files.queries import lock_versions_with
 from app.funding.agreements.queries.in_force import find_in_force
 from app.funding.applications import notifications, queries, services
-from app.funding.applications.domain import RECEIVED_TITLE, ApplicationEvent
 from app.funding.applications.domain.answers import list_personal_numbers
 from app.funding.applications.domain.error_messages import AnswerError, AnswersRefused
+from app.funding.applications.domain.states import RECEIVED_TITLE, ApplicationEvent
 from app.funding.applications.models import Application
 from app.funding.applying.queries import list_applications_with
 from app.funding.applying.services import changes, drafts, submissions

@@ -10,7 +10,8 @@ from sqlalchemy.orm import Session
 
 from app.association.reminders.services import Awaited, ReminderEmail
 from app.funding.applications import notifications, queries, services
-from app.funding.applications.domain import OpinionState, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applications.notifications import build_application_path, build_application_url
 from app.funding.applying.services.completions import build_email_content

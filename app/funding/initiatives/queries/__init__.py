@@ -15,12 +15,13 @@ from sqlalchemy import ColumnElement, Select, Subquery, func, select, union
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import Person
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.association.register.models import Case
 from app.funding.applications import models
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.queries import HAS_LEFT, TOPIC
 from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess, OwnAnswers
 from app.funding.initiatives.models import Initiative, InitiativeExtension

@@ -14,8 +14,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation.queries.settings import get_charter
-from app.funding.agreements import domain as agreement_domain
-from app.funding.agreements.domain import GrantedLine, PlannedPayment, PlannedReport
+from app.funding.agreements.domain import terms
+from app.funding.agreements.domain.terms import GrantedLine, PlannedPayment, PlannedReport
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.agreements.queries import carry_overs
 from app.funding.applications import models
@@ -45,7 +45,7 @@ def list_signed_agreements(session: Session, initiative: Initiative) -> Sequence
     ids = _list_agreement_ids(initiative)
     query = _select_agreements(ids=ids)
     rows = memo.memoize(session, f"agreements {ids}", lambda: execute(session, query).scalars().all())
-    return agreement_domain.list_effective_agreements(sorted(rows, key=lambda row: ids.index(row.id)))
+    return terms.list_effective_agreements(sorted(rows, key=lambda row: ids.index(row.id)))
 
 
 class _AgreedReports(NamedTuple):
@@ -80,8 +80,8 @@ def list_report_days(session: Session, initiatives: Sequence[Initiative]) -> dic
     days: dict[int, list[PlannedReport]] = {}
     for initiative_id, own_ids in ids.items():
         agreements = [reports_by_agreement[agreement_id] for agreement_id in own_ids]
-        effective = agreement_domain.list_effective_agreements(agreements)
-        days[initiative_id] = agreement_domain.merge_report_days([(each, each.days) for each in effective])
+        effective = terms.list_effective_agreements(agreements)
+        days[initiative_id] = terms.merge_report_days([(each, each.days) for each in effective])
     for initiative in initiatives:
         # A standing initiative (funded by each year's budget) may have no final report agreed. Once it has finished,
         # a final report replaces its last one.
@@ -115,7 +115,7 @@ def list_planned_payments(session: Session, initiative: Initiative) -> list[Plan
     plan = [
         payment
         for agreement in list_signed_agreements(session, initiative)
-        for payment in agreement_domain.cut_payments(
+        for payment in terms.cut_payments(
             (PlannedPayment(row.due_on, row.ore) for row in agreement.payments), sum_by_year(agreement.cuts_by_line)
         )
     ]
@@ -133,8 +133,8 @@ def list_granted_lines(session: Session, initiative: Initiative) -> tuple[Grante
     for agreement in agreements:
         cuts.update(agreement.cuts_by_line)
     cuts.subtract(carry_overs.sum_carried_since_agreement(session, initiative))  # a line's gain is a negative cut
-    signed_lines = agreement_domain.sum_granted_lines(read_budget(agreement.budget) for agreement in agreements)
-    return agreement_domain.cut_lines(signed_lines, cuts)
+    signed_lines = terms.sum_granted_lines(read_budget(agreement.budget) for agreement in agreements)
+    return terms.cut_lines(signed_lines, cuts)
 
 
 def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
@@ -148,7 +148,7 @@ def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
         if change := extension.application.form.change:
             budget = read_budget(session.get_one(Agreement, extension.agreement_id).budget)
             moves.update(dict(change.moved))
-            moves.update({(line.text, line.year): line.ore for line in agreement_domain.sum_granted_lines([budget])})
+            moves.update({(line.text, line.year): line.ore for line in terms.sum_granted_lines([budget])})
             moves.subtract(ruling_queries.get_grant_after_change(session, extension.application, change).amounts)
     return moves
 

@@ -13,7 +13,7 @@ from sqlalchemy import ColumnElement, Select, extract, func, null, select, true,
 from sqlalchemy.orm import Session, aliased
 
 from app.association.register.models import Case
-from app.decisions.public_minutes.domain import MarkedName
+from app.decisions.public_minutes.domain.findings import MarkedName
 from app.documents.secrecy.queries import list_reports_naming
 from app.documents.secret_text.domain import Passage, PassageKind
 from app.funding.applications import models

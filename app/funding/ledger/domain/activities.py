@@ -7,7 +7,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any, NamedTuple
 
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.kernel.text.cleaning import normalize_name
 
 

@@ -27,9 +27,8 @@ from app.funding.payments.domain.early_end import compute_ceiling
 from app.funding.payments.models import Payment, PaymentPart
 from app.funding.payments.queries import claimed_costs
 from app.funding.payments.queries.entries import list_line_changes, list_waivers
-from app.funding.reports import queries as reports
 from app.funding.reports.domain.acceptance import ClaimedCost, ReportedCosts, compute_accepted
-from app.funding.reports.queries import acceptance
+from app.funding.reports.queries import acceptance, schedules
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.database import memo
@@ -209,14 +208,14 @@ def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, in
 
     The refused costs are those of the latest accepted report, which may be an earlier one.
     """
-    schedule = reports.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     if not schedule.sent:
         return {}
     report = schedule.rows[max(schedule.sent)]
     account = get_account(session, initiative)
     return {
         Key(text, year): compute_accepted(ore, account.get_line(Key(text, year)).disallowed)
-        for (text, year), ore in reports.map_used_so_far(session, initiative).items()
+        for (text, year), ore in schedules.map_used_so_far(session, initiative).items()
         if report.final or date(year, 12, 31) <= report.ends_on
     }
 

@@ -11,8 +11,8 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements.domain import AgreementState
-from app.funding.applications.domain import ApplicationState
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative

@@ -11,11 +11,11 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, aliased
 
-from app.association.register.domain import DecisionCited
-from app.funding.applications.domain import cite_decision
+from app.association.register.domain.matters import DecisionCited
+from app.funding.applications.domain.states import cite_decision
 from app.funding.applications.models import Application
 from app.funding.payments.models import Payment
-from app.funding.rulings.domain import OUTCOMES
+from app.funding.rulings.domain.ruling import OUTCOMES
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.queries import list_budget_decisions
 from app.kernel.core import clock

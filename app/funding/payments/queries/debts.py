@@ -25,7 +25,8 @@ from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
 from app.funding.reports.domain import ReportState
 from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
-from app.funding.reports.queries import acceptance, get_schedule
+from app.funding.reports.queries import acceptance
+from app.funding.reports.queries.schedules import get_schedule
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, execute, prepared

@@ -8,8 +8,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.funding.agreements.domain import PlannedPayment
 from app.funding.agreements.domain.earlier_grants import remove_generated_payments
+from app.funding.agreements.domain.terms import PlannedPayment
 from app.funding.agreements.queries import map_imported_payments
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries

@@ -23,8 +23,7 @@ from app.funding.payments.domain.account import Account, Key
 from app.funding.payments.domain.review import repeats_invoice
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.balances import get_account
-from app.funding.reports import queries as reports
-from app.funding.reports.queries import acceptance
+from app.funding.reports.queries import acceptance, schedules
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, sum_by_key
@@ -135,7 +134,7 @@ def check_overdue_reports(session: Session, initiative: Initiative) -> list[Doma
             day=format_day(report.deadline),
             number=report.number,
         )
-        for report in reports.list_overdue_reports(session, initiative, clock.today())
+        for report in schedules.list_overdue_reports(session, initiative, clock.today())
     ]
 
 
@@ -147,7 +146,7 @@ def check_costs_decided(session: Session, initiative: Initiative, balances: Acco
     """
     if not balances.undecided:
         return []
-    number, _ = db.require(acceptance.find_governing(reports.get_schedule(session, initiative)))
+    number, _ = db.require(acceptance.find_governing(schedules.get_schedule(session, initiative)))
     return [DomainError("payment.undecided", amount=format_kronor(balances.undecided), number=number)]
 
 

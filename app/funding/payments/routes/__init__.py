@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CasePanel, DecisionCited
+from app.association.register.domain.matters import CasePanel, DecisionCited
 from app.association.register.services.hooks import map_decision_urls
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
@@ -26,7 +26,7 @@ from app.funding.payments.queries.citations import Citation, map_citations
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.queries.payees import list_doubtful_accounts
 from app.funding.payments.services.confirmations import needs_reconfirmation
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import access
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 def can_write_request(session: Session, actor: Actor, initiative: Initiative) -> bool:
     """Return whether the actor may write payment requests; a mere commenter may not."""
-    return actor.may(WRITE_REQUEST, reports.load_writer_access(session, initiative))
+    return actor.may(WRITE_REQUEST, access.load_writer_access(session, initiative))
 
 
 def map_places(*groups: Iterable[Application | Citation]) -> dict[DecisionCited, str]:
@@ -218,7 +218,7 @@ def _build_review_task(session: Session, actor: Actor, payment_request: PaymentR
 
 def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) -> Iterator[Task]:
     """Yield a writer's tasks for an initiative: repay, request money, or send a request."""
-    if actor.person_id not in reports.load_writer_access(session, initiative).owner_side:
+    if actor.person_id not in access.load_writer_access(session, initiative).owner_side:
         return
     for claim in queries.list_outstanding_claims(session, initiative):
         text = f"Återbetala {claim.amount_words} för {initiative.name}"

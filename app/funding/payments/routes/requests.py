@@ -10,7 +10,7 @@ from flask import Blueprint, abort, flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import load_second_factors
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.documents.files.domain import DOCX
 from app.funding.applications.queries.doubts import IN_DOUBT, list_doubts
 from app.funding.initiatives import queries as initiatives

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import settings as settings_queries
 from app.association.outgoing.services import check_typed_text
 from app.documents.files.services import Source
-from app.funding.agreements.domain import SignedAgreement
+from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services

@@ -11,7 +11,8 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.accounts.services.strong import append_interventions, confirm_strongly
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection, diff_fields
+from app.association.register.domain.change_log import diff_fields
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files import services as files

@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 from wtforms import BooleanField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.association.organisation.domain import MEETS
-from app.funding.applications.domain import STANCE_WORDS, Stance
+from app.association.organisation.domain.bodies import MEETS
 from app.funding.applications.domain.group_amounts import Share, get_year_field_name
+from app.funding.applications.domain.states import STANCE_WORDS, Stance
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.notifications import get_screening_place
 from app.funding.preparation.domain import MEMBERS_OPINION_LIMIT

@@ -11,11 +11,11 @@ from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selecti
 
 from app.association.accounts.models import Person, User
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import departures as departure_queries
 from app.association.register.models import Case
-from app.funding.applications.domain import ApplicationState, OpinionState
+from app.funding.applications.domain.states import ApplicationState, OpinionState
 from app.funding.applications.models import (
     APPLICATION_PAPERS,
     Application,

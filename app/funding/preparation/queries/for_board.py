@@ -9,14 +9,14 @@ from collections.abc import Collection
 from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
-from app.association.register.domain import AgendaMatter
+from app.association.register.domain.matters import AgendaMatter
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import Document, FileVersion
-from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationState, grant_changes
+from app.funding.applications.domain import grant_changes
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.queries import TOPIC
-from app.funding.rulings.domain import Stage
+from app.funding.rulings.domain.ruling import Stage
 from app.funding.rulings.models import ApplicationDecision
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 
@@ -70,7 +70,7 @@ def _count_ended_rounds() -> ColumnElement[int]:
         .where(
             ApplicationDecision.application_id == Application.id,
             ApplicationDecision.record_id.is_not(None),  # set when the decision is signed
-            ApplicationDecision.kind.in_((domain.DecisionKind.REFER_BACK, domain.DecisionKind.TABLE)),
+            ApplicationDecision.kind.in_((DecisionKind.REFER_BACK, DecisionKind.TABLE)),
         )
         .correlate(Application)
         .scalar_subquery()

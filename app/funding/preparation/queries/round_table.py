@@ -7,9 +7,9 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
-from app.funding.applications.domain import STANCE_WORDS, DecisionKind, Stance
+from app.funding.applications.domain.states import STANCE_WORDS, DecisionKind, Stance
 from app.funding.preparation import queries
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.agenda import Placement, list_placements, read_placed_ruling
 from app.funding.rulings.queries.positions import get_position

@@ -5,7 +5,8 @@ from sqlalchemy.orm import Session
 
 from app.documents import kinds
 from app.documents.word import marks
-from app.funding.applications.domain import Access, ApplicationState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page, render_and_download

@@ -11,10 +11,11 @@ from sqlalchemy.orm import Session
 from app.association.inbox.documents import list_previews
 from app.documents.files.domain import format_size
 from app.documents.files.services import read_content
-from app.funding.applications.domain import INHERITING, UNDECIDED, Access, ApplicationState, OpinionState
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content, DisplayTable
 from app.funding.applications.domain.reviewer_view import Reading, arrange_for_reading
+from app.funding.applications.domain.states import INHERITING, UNDECIDED, ApplicationState, OpinionState
 from app.funding.applications.domain.summary_line import get_one_sentence
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
@@ -24,7 +25,7 @@ from app.funding.preparation.services.opinions.member_opinions import is_changea
 from app.funding.preparation.services.opinions.rounds import list_own_recusal_hints
 from app.funding.reports.queries.so_far import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import describe_application
+from app.funding.rulings.domain.clauses import describe_application
 from app.funding.rulings.domain.frame import FrameYear
 from app.funding.rulings.queries.frame import load_frame_years
 from app.funding.rulings.queries.history import Event, map_histories

@@ -5,7 +5,8 @@ from datetime import timedelta
 from flask import flash, request
 
 from app.funding.applications import routes
-from app.funding.applications.domain import Access, ApplicationState, OpinionState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import ApplicationState, OpinionState
 from app.funding.applications.models import Application, Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.preparation import queries

@@ -4,8 +4,10 @@ from http import HTTPStatus
 
 from flask import flash, make_response, redirect, render_template, request
 
-from app.funding.applications import domain, notifications, policies
+from app.funding.applications import notifications, policies
 from app.funding.applications import queries as application_queries
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Application, Opinion
 from app.funding.applications.routes import (
     ONE,
@@ -49,7 +51,7 @@ def opinions() -> ViewResponse:
 
 
 @application_view(_ONE, policies.GIVE_OPINION, GET_POST)
-def opinion(application: Application, access: domain.Access) -> ViewResponse:
+def opinion(application: Application, access: Access) -> ViewResponse:
     """Save the opinion of the user's organisation. A GET leads to the application, where the form is."""
     actor = require_actor()
     round_ = db.or_404(queries.find_latest_round(db.session(), application.id))
@@ -68,7 +70,7 @@ def opinion(application: Application, access: domain.Access) -> ViewResponse:
     return _save_draft(application, access, chosen)
 
 
-def _replace(application: Application, access: domain.Access, sent: Opinion) -> ViewResponse:
+def _replace(application: Application, access: Access, sent: Opinion) -> ViewResponse:
     form = SendOpinionForm.for_opinion(sent)
     if not form.send(require_actor(), sent):
         return render_reviewers_page(application, access, form), form.error_status
@@ -76,7 +78,7 @@ def _replace(application: Application, access: domain.Access, sent: Opinion) -> 
     return redirect_to_reviewers_page(access, medlem=sent.member_organisation_id)
 
 
-def _save_draft(application: Application, access: domain.Access, chosen: Opinion) -> ViewResponse:
+def _save_draft(application: Application, access: Access, chosen: Opinion) -> ViewResponse:
     form = OpinionForm.for_opinion(chosen)
     if form.validate_on_submit():
         for _ in form.save_attempts():
@@ -101,7 +103,7 @@ def _validate_before_sending(application: Application, saved_opinion: Opinion, f
             validate_stance(saved_opinion.stance, saved_opinion.ore, saved_opinion.text, application.applied_ore)
 
 
-def _respond_after_saving(access: domain.Access, saved_opinion: Opinion, form: OpinionForm) -> ViewResponse:
+def _respond_after_saving(access: Access, saved_opinion: Opinion, form: OpinionForm) -> ViewResponse:
     if wants_json():
         return autosave_ok(form, version=saved_opinion.version_id)
     if request.form.get("do") == "send":
@@ -111,13 +113,13 @@ def _respond_after_saving(access: domain.Access, saved_opinion: Opinion, form: O
 
 
 @application_view(f"{_ONE}/<int:opinion_id>/skicka", policies.GIVE_OPINION, GET_POST)
-def opinion_send(application: Application, access: domain.Access, opinion_id: int) -> ViewResponse:
+def opinion_send(application: Application, access: Access, opinion_id: int) -> ViewResponse:
     """Show the opinion for a last review; on POST, send and lock it, and go on to the next that waits."""
     session = db.session()
     round_ = db.or_404(queries.find_latest_round(session, application.id))
     own_opinions = queries.list_own_opinions(session, round_, require_actor().person_id)
     own_opinion = db.or_404({candidate.id: candidate for candidate in own_opinions}.get(opinion_id))
-    if own_opinion.state is not domain.OpinionState.OPEN:
+    if own_opinion.state is not OpinionState.OPEN:
         flash(format_error(DomainError("opinion.locked")), "info")
         return redirect_to_reviewers_page(access, medlem=own_opinion.member_organisation_id)
     form = VersionForm(version=own_opinion.version_id)

@@ -1,7 +1,8 @@
 """The office enters an opinion that came by e-mail, telephone or letter, or reopens one that was sent."""
 
 from app.funding.applications import notifications, routes
-from app.funding.applications.domain import Access, ApplicationState, OpinionState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import ApplicationState, OpinionState
 from app.funding.applications.models import Application, Opinion
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.preparation import queries

@@ -3,7 +3,8 @@
 from flask import request, url_for
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import Access, OpinionState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.forms import OpinionForm, SendOpinionForm, StanceForm

@@ -5,7 +5,7 @@ from http import HTTPStatus
 from flask import Blueprint, flash, make_response, redirect, render_template, request, url_for
 
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import OpinionState
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applications.routes import send_attachment
 from app.funding.preparation.forms import SendOpinionForm

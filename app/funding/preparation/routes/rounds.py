@@ -3,7 +3,8 @@
 from flask import flash
 
 from app.funding.applications import routes
-from app.funding.applications.domain import Access, ApplicationState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION, READ_PREPARATION
 from app.funding.preparation import queries

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
 
-from app.funding.agreements.domain import PlannedReport
+from app.funding.agreements.domain.terms import PlannedReport
 from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
 from app.kernel.core.actor import is_auditor, is_board, is_office, is_preparatory_member, permission
 from app.kernel.core.errors import DomainError

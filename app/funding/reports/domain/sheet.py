@@ -9,7 +9,7 @@ from hashlib import sha256
 from itertools import accumulate, product
 from typing import Any
 
-from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements.domain.terms import GrantedLine
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.funding.figures.domain import goals as goal_rules

@@ -32,7 +32,7 @@ from app.funding.reports.domain.acceptance import (
 )
 from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ReportVersion
-from app.funding.reports.queries import Schedule, get_schedule, map_costs, map_stated_costs
+from app.funding.reports.queries.schedules import Schedule, get_schedule, map_costs, map_stated_costs
 from app.kernel.core import clock
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.text.swedish import format_day

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements.domain.terms import GrantedLine
 from app.funding.agreements.queries.carry_overs import map_carrying_years, sum_carried_by_line
 from app.funding.figures import queries as figures
 from app.funding.initiatives.models import Initiative
@@ -20,8 +20,8 @@ from app.funding.payments.queries.debts import list_open_claims
 from app.funding.reports.domain import ReportState
 from app.funding.reports.domain.acceptance import ReportedCosts
 from app.funding.reports.domain.sheet import Sheet
-from app.funding.reports.queries import Schedule, map_corrected_costs
 from app.funding.reports.queries.acceptance import map_disallowed
+from app.funding.reports.queries.schedules import Schedule, map_corrected_costs
 
 
 def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:

@@ -3,15 +3,16 @@
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries.settings import get_charter
-from app.funding.applications.domain import UNDECIDED
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import UNDECIDED
 from app.funding.applications.models import Application
 from app.funding.figures.domain.goals import VERDICT_WORDS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.ledger.domain.balance import Balance
 from app.funding.payments.queries.costs import read_balance
-from app.funding.reports.queries import InitiativeResults, compute_public_results, get_schedule
+from app.funding.reports.queries.results import InitiativeResults, compute_public_results
+from app.funding.reports.queries.schedules import get_schedule
 from app.kernel.core.money import format_kronor
 from app.kernel.text.sensitive_content import mask_personal_numbers
 from app.kernel.text.swedish import format_day

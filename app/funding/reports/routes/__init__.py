@@ -12,7 +12,7 @@ from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE
 from app.funding.payments.queries import get_account
-from app.funding.reports import documents, queries, services
+from app.funding.reports import documents, services
 from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, ReportState, get_write_blocker
 from app.funding.reports.domain.sheet import build_live_texts, check_report, list_changed_answers
 from app.funding.reports.forms import (
@@ -22,8 +22,9 @@ from app.funding.reports.forms import (
     build_report_form,
     build_statement_form,
 )
-from app.funding.reports.queries import Schedule
+from app.funding.reports.queries import access, schedules
 from app.funding.reports.queries.acceptance import Review, find_overtaken_year, load_review
+from app.funding.reports.queries.schedules import Schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.errors import format_error
@@ -52,8 +53,8 @@ def _get_schedule_or_404(initiative_id: int, *, to_write: bool = False) -> Sched
     session = db.session()
     initiative = initiatives.get_permitted_initiative(session, require_actor(), initiative_id, READ_INITIATIVE)
     if to_write:
-        authorize(WRITE_REPORT, queries.load_writer_access(session, initiative))
-    return queries.get_schedule(session, initiative)
+        authorize(WRITE_REPORT, access.load_writer_access(session, initiative))
+    return schedules.get_schedule(session, initiative)
 
 
 def _get_write_blocker(schedule: Schedule, number: int) -> str:
@@ -78,7 +79,7 @@ def report(initiative_id: int, number: int) -> ViewResponse:
     is_awaited = schedule.period(number).owed and not _get_write_blocker(schedule, number)
     if (
         is_awaited
-        and queries.can_write(db.session(), require_actor(), schedule.initiative)
+        and access.can_write(db.session(), require_actor(), schedule.initiative)
         and not require_actor().may(HANDLE_REPORTS)
     ):
         return redirect_to("reports.write", initiative_id=initiative_id, number=number)
@@ -99,8 +100,8 @@ def _render_report_page(
     costs: StatementForm | None = None,
 ) -> ViewResponse:
     session, period, row = db.session(), schedule.period(number), schedule.rows.get(number)
-    versions = queries.list_readable_versions(session, require_actor(), schedule, number)
-    can_write = queries.can_write(session, require_actor(), schedule.initiative)
+    versions = access.list_readable_versions(session, require_actor(), schedule, number)
+    can_write = access.can_write(session, require_actor(), schedule.initiative)
     form.version.data = _get_row_version(schedule, number)
     form.require_reason("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
     review = _find_review(schedule, number)
@@ -289,6 +290,6 @@ def extend(initiative_id: int, number: int) -> ViewResponse:
 def word(initiative_id: int, number: int, serial: int) -> ViewResponse:
     """Download one sent version of a report, as it was registered."""
     schedule = _get_schedule_or_404(initiative_id)
-    versions = queries.list_readable_versions(db.session(), require_actor(), schedule, number)
+    versions = access.list_readable_versions(db.session(), require_actor(), schedule, number)
     files = {version.number: version.file_version for version in versions}
     return web.download_stored(db.or_404(files.get(serial)))

@@ -3,15 +3,15 @@
 from flask import Blueprint, render_template
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import HANDLE_INITIATIVE
 from app.funding.initiatives.services import set_following_group
-from app.funding.reports import queries
 from app.funding.reports.documents import omit_participant_counts
 from app.funding.reports.domain import FOLLOW_REPORTS
 from app.funding.reports.forms import FollowingForm
 from app.funding.reports.models import ReportVersion
+from app.funding.reports.queries import access, schedules
 from app.funding.reports.routes.panels import build_public_panel
 from app.kernel.core import clock
 from app.kernel.database import db
@@ -36,15 +36,15 @@ def choose(initiative_id: int) -> ViewResponse:
     return form.render("funding/reports/following_choose.html", initiative=initiative)
 
 
-def _load_followed() -> list[queries.Schedule]:
-    return list(queries.load_schedules(db.session(), initiatives.list_followed(db.session(), require_actor())))
+def _load_followed() -> list[schedules.Schedule]:
+    return list(schedules.load_schedules(db.session(), initiatives.list_followed(db.session(), require_actor())))
 
 
-def _map_approved(schedule: queries.Schedule) -> dict[int, ReportVersion]:
+def _map_approved(schedule: schedules.Schedule) -> dict[int, ReportVersion]:
     """Return each report's last accepted version, if the user may read it: a member may not once it is corrected."""
     approved = {}
     for number in sorted(schedule.rows):
-        for version in queries.list_readable_versions(db.session(), require_actor(), schedule, number):
+        for version in access.list_readable_versions(db.session(), require_actor(), schedule, number):
             if version.accepted_at and not version.file_version.is_erased:
                 approved[number] = version
     return approved

@@ -9,12 +9,20 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.funding.figures.domain.display import format_count
 from app.funding.initiatives import queries as initiatives
-from app.funding.reports import documents, notifications, queries
+from app.funding.reports import documents, notifications
 from app.funding.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
-from app.funding.reports.queries import InitiativeResults, Schedule, compute_initiative_results, compute_public_results
+from app.funding.reports.queries import access
+from app.funding.reports.queries.results import InitiativeResults, compute_initiative_results, compute_public_results
+from app.funding.reports.queries.schedules import (
+    Schedule,
+    get_schedule,
+    list_possibly_late_schedules,
+    list_reports_to_review,
+    load_schedules,
+)
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
@@ -28,7 +36,7 @@ def _list_late_report_tasks(session: Session, today: date) -> list[Task]:
     """Return one task for all the late reports, if there are any."""
     late = [
         (period.deadline, schedule.initiative.name)
-        for schedule in queries.list_possibly_late_schedules(session, today)
+        for schedule in list_possibly_late_schedules(session, today)
         for period in schedule.periods
         if period.is_late(today)
     ]
@@ -47,16 +55,16 @@ def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]
                 f"Granska {row.period.name.lower()}en om {name}",
                 url_for("reports.report", initiative_id=row.initiative_id, number=row.number),
             )
-            for row, name in queries.list_reports_to_review(session)
+            for row, name in list_reports_to_review(session)
         ]
     own_initiatives = initiatives.list_initiatives(session, actor, everything=False) if actor.may(WRITE_REPORT) else ()
     if not own_initiatives:
         return []
-    return _list_owner_tasks(session, actor, queries.load_schedules(session, own_initiatives), today)
+    return _list_owner_tasks(session, actor, load_schedules(session, own_initiatives), today)
 
 
 def _list_owner_tasks(session: Session, actor: Actor, schedules: Iterable[Schedule], today: date) -> list[Task]:
-    own_schedules = [schedule for schedule in schedules if queries.can_write(session, actor, schedule.initiative)]
+    own_schedules = [schedule for schedule in schedules if access.can_write(session, actor, schedule.initiative)]
     corrections = [
         Task(
             f"Slutför rättelsen av {period.title.lower()} om {schedule.initiative.name}",
@@ -81,14 +89,14 @@ def list_initiative_tasks(session: Session, initiative: Initiative, actor: Actor
     """List the reports that the actor has to send for one initiative, as its owner."""
     if actor.may(HANDLE_REPORTS):
         return []
-    return _list_owner_tasks(session, actor, [queries.get_schedule(session, initiative)], clock.today())
+    return _list_owner_tasks(session, actor, [get_schedule(session, initiative)], clock.today())
 
 
 def build_results_panel(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any] | None:
     """Build the panel of results since the start; small groups are hidden if secret."""
-    schedule = queries.get_schedule(session, initiative)
-    can_read_secret = actor.may(READ_REGISTER) or queries.can_write(session, actor, initiative)
-    is_secret = not can_read_secret and queries.is_confidential(session, initiative, list(schedule.sent.values()))
+    schedule = get_schedule(session, initiative)
+    can_read_secret = actor.may(READ_REGISTER) or access.can_write(session, actor, initiative)
+    is_secret = not can_read_secret and access.is_confidential(session, initiative, list(schedule.sent.values()))
     least = settings_queries.get_charter(session).smallest_group if is_secret else 0
     return _build_panel(compute_initiative_results(session, schedule, schedule.sent, least=least))
 
@@ -96,7 +104,7 @@ def build_results_panel(session: Session, initiative: Initiative, actor: Actor) 
 def build_public_panel(session: Session, initiative: Initiative) -> dict[str, Any] | None:
     """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
     least = settings_queries.get_charter(session).smallest_group
-    return _build_panel(compute_public_results(session, queries.get_schedule(session, initiative), least=least))
+    return _build_panel(compute_public_results(session, get_schedule(session, initiative), least=least))
 
 
 def _build_panel(totals: InitiativeResults | None) -> dict[str, Any] | None:

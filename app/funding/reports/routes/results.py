@@ -15,9 +15,11 @@ from app.documents.kinds.reports import LAGET
 from app.documents.word import marks
 from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
-from app.funding.reports import documents, queries
+from app.funding.reports import documents
 from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL, ReportState
 from app.funding.reports.notifications import list_awaited
+from app.funding.reports.queries import results
+from app.funding.reports.queries.schedules import list_schedules, list_schedules_since, load_reporting_years
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -31,7 +33,7 @@ pages = Blueprint("results", __name__, url_prefix="/rapporter")
 
 def _load_years() -> tuple[list[int], int]:
     """Return the years to choose among, and the one in the URL or else the latest with a finished period."""
-    years, latest = queries.load_reporting_years(db.session(), clock.today())
+    years, latest = load_reporting_years(db.session(), clock.today())
     requested_year = request.args.get("ar", 0, type=int)
     return years, requested_year if requested_year in years else latest
 
@@ -42,7 +44,7 @@ def index() -> ViewResponse:
     """List the reports to review and those that are awaited; folded, a year's follow-up and its finished reports."""
     session, actor, today = db.session(), require_actor(), clock.today()
     years, year = _load_years()
-    schedules = queries.list_schedules_since(session, year)
+    schedules = list_schedules_since(session, year)
     handles = actor.may(HANDLE_REPORTS)
     to_review, awaited, finished = [], [], []
     for schedule in schedules:
@@ -95,18 +97,18 @@ def remind() -> ViewResponse:
     )
 
 
-def _load_situation(year: int, *, exact: bool = False) -> queries.Situation:
+def _load_situation(year: int, *, exact: bool = False) -> results.Situation:
     """Load a year's overview, hiding small groups unless ``exact`` (rule SMALL).
 
     Files are passed on, so they hide small groups from everybody.
     """
     session = db.session()
     least = 0 if exact else settings_queries.get_charter(session).smallest_group
-    schedules = queries.list_schedules_since(session, year - 1)
-    return queries.load_situation(session, schedules, year=year, today=clock.today(), least=least)
+    schedules = list_schedules_since(session, year - 1)
+    return results.load_situation(session, schedules, year=year, today=clock.today(), least=least)
 
 
-def _build_context(overview: queries.Situation) -> documents.Context:
+def _build_context(overview: results.Situation) -> documents.Context:
     session = db.session()
     association, body = organisation.get_association(session), organisation.get_board(session).name
     return documents.build_situation_context(
@@ -162,8 +164,8 @@ def charts() -> ViewResponse:
 def every_figure() -> ViewResponse:
     """Download every figure of all years in Excel, with nothing hidden; for the office."""
     session = db.session()
-    schedules = queries.list_schedules(session)
-    counts = figures.map_counts_by_batch(session, queries.list_sent_batch_ids(schedules))
+    schedules = list_schedules(session)
+    counts = figures.map_counts_by_batch(session, results.list_sent_batch_ids(schedules))
     return _download_workbook(
         "Alla siffror", documents.iter_figure_rows(schedules, counts, figures.list_breakdown_choices(session))
     )

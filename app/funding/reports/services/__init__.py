@@ -11,7 +11,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.kinds.reports import INSATSRAPPORT
@@ -21,11 +21,12 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.payments.queries import debts
 from app.funding.payments.services import waivers
 from app.funding.payments.services.carry_over import carry_unused_money
-from app.funding.reports import documents, domain, notifications, queries
+from app.funding.reports import documents, domain, notifications
 from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
 from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.acceptance import find_governing, load_reported_costs, load_review, map_disallowed
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.reports.services import corrections, statements
@@ -45,14 +46,14 @@ _record_audit = audit_log.Recorder("report")
 _transition = audit_log.Transitioner(REPORT_MACHINE)
 
 
-def _load_editable_report(session: Session, initiative: Initiative, number: int) -> tuple[queries.Schedule, Sheet]:
-    schedule = queries.get_schedule(session, initiative)
+def _load_editable_report(session: Session, initiative: Initiative, number: int) -> tuple[schedules.Schedule, Sheet]:
+    schedule = schedules.get_schedule(session, initiative)
     if code := get_write_blocker(schedule.period(number), schedule.periods, clock.today()):
         raise DomainError(code)
     return schedule, build_sheet(session, schedule, number)
 
 
-def _get_or_create_row(session: Session, schedule: queries.Schedule, number: int) -> ProgressReport:
+def _get_or_create_row(session: Session, schedule: schedules.Schedule, number: int) -> ProgressReport:
     """Return the report's row, created if needed, with its dates brought up to date."""
     period = schedule.period(number)
     row = schedule.rows.get(number) or ProgressReport(
@@ -64,7 +65,7 @@ def _get_or_create_row(session: Session, schedule: queries.Schedule, number: int
     return row
 
 
-def _get_unchanged_row(schedule: queries.Schedule, number: int, version: int) -> ProgressReport:
+def _get_unchanged_row(schedule: schedules.Schedule, number: int, version: int) -> ProgressReport:
     """Return the report's row; raise if its version differs from the one that was shown."""
     row = schedule.rows.get(number)
     if row is None or row.version_id != version:
@@ -181,11 +182,11 @@ def _mark_accepted(session: Session, actor: Actor, row: ProgressReport) -> None:
     row.versions[-1].accepted_at = clock.now()
 
 
-def _require_closed_years_unchanged(session: Session, schedule: queries.Schedule, number: int) -> None:
+def _require_closed_years_unchanged(session: Session, schedule: schedules.Schedule, number: int) -> None:
     """Refuse a new report that changes a closed year, as one does that repeats a correction that is not accepted."""
     governing_number, _ = find_governing(schedule) or (0, None)
     if number > governing_number:
-        costs = queries.map_costs(session, schedule, number, schedule.sent[number])
+        costs = schedules.map_costs(session, schedule, number, schedule.sent[number])
         closed = replace(
             load_reported_costs(session, schedule.initiative), disallowed=map_disallowed(session, schedule)
         )
@@ -205,7 +206,7 @@ def accept_report(
 ) -> None:
     """Accept a report, except for the costs in ``statement``, and e-mail the owner; start the initiative if due."""
     waivers.lower_groundless_waivers(session, initiative)
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     is_sent = row.state is ReportState.SENT
     if is_sent:
@@ -238,7 +239,7 @@ def restate_costs(
 ) -> None:
     """Change what is not accepted of the report that applies, until the settlement, and e-mail the owner."""
     waivers.lower_groundless_waivers(session, initiative)
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     review = load_review(session, schedule, number, to_accept=False)
     if review is None:
@@ -255,7 +256,7 @@ def return_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int, reason: str
 ) -> None:
     """Return a report to the owner, and e-mail what has to change."""
-    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+    row = _get_unchanged_row(schedules.get_schedule(session, initiative), number, version)
     _require_reason(reason)
     check_typed_text(session, initiative, reason=reason)
     _transition(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
@@ -272,13 +273,13 @@ def return_report(
 
 def begin_correction(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Open a sent report for a new version; the previous one applies until that is sent."""
-    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+    row = _get_unchanged_row(schedules.get_schedule(session, initiative), number, version)
     _transition(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
 
 
 def drop_correction(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Cancel an unsent correction, restoring the answers that were last sent."""
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     accepted = row.versions and row.versions[-1].accepted_at
     event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
@@ -288,7 +289,7 @@ def drop_correction(session: Session, *, actor: Actor, initiative: Initiative, n
 
 def waive_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str) -> None:
     """Waive the next report; the following one covers its period."""
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     if any(period.unsent for period in schedule.periods[: number - 1]):
         raise DomainError("report.in_order")
     if is_needed_for_settlement(session, schedule, number):
@@ -300,7 +301,7 @@ def waive_report(session: Session, *, actor: Actor, initiative: Initiative, numb
     row.remark = reason
 
 
-def is_needed_for_settlement(session: Session, schedule: queries.Schedule, number: int) -> bool:
+def is_needed_for_settlement(session: Session, schedule: schedules.Schedule, number: int) -> bool:
     """Return whether this is the final report of a grant that has money to account for."""
     if not schedule.period(number).final or schedule.initiative.is_own:
         return False
@@ -309,7 +310,7 @@ def is_needed_for_settlement(session: Session, schedule: queries.Schedule, numbe
 
 def fit_final_deadline(session: Session, initiative: Initiative) -> date | None:
     """Leave time for the final report after an early end, or take that back with it. Return the deadline, if owed."""
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     final = next((period for period in schedule.periods if period.final and period.owed), None)
     if final is None:
         return None
@@ -334,7 +335,7 @@ def extend_deadline(
     """
     if initiative.is_own:
         raise NotFound
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     day = domain.validate_extension(schedule.period(number), day, clock.today())
     _require_reason(reason)
     check_typed_text(session, initiative, reason=reason)
@@ -354,7 +355,7 @@ def extend_deadline(
 
 def request_waived_report(session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int) -> None:
     """Request a waived report after all, unless a later one is sent or waived."""
-    schedule = queries.get_schedule(session, initiative)
+    schedule = schedules.get_schedule(session, initiative)
     row = _get_unchanged_row(schedule, number, version)
     if not all(period.unsent for period in schedule.periods[number:]):
         raise DomainError("report.later_begun")
@@ -363,7 +364,7 @@ def request_waived_report(session: Session, *, actor: Actor, initiative: Initiat
 
 def mark_past_reports_imported(session: Session, initiative: Initiative) -> None:
     """Mark an imported initiative's past reports as made elsewhere, so none is late."""
-    past_period = domain.merge_past_periods(queries.get_schedule(session, initiative).periods, clock.today())
+    past_period = domain.merge_past_periods(schedules.get_schedule(session, initiative).periods, clock.today())
     if past_period:
         columns = {name: value for name, value in asdict(past_period).items() if name != "is_superseded"}
         session.add(ProgressReport(initiative_id=initiative.id, answers={}, **columns))

@@ -9,12 +9,12 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.funding.reports import queries
 from app.funding.reports.domain.sheet import name_used_field
 from app.funding.reports.models import CorrectedYear, ProgressReport
+from app.funding.reports.queries import schedules
 
 
-def pass_on_correction(session: Session, schedule: queries.Schedule, row: ProgressReport) -> None:
+def pass_on_correction(session: Session, schedule: schedules.Schedule, row: ProgressReport) -> None:
     """Record which finished years a report's new version corrects, and put their costs in the later reports' forms.
 
     A year that it leaves unchanged is not recorded, since a later report may have restated it on purpose.
@@ -22,8 +22,8 @@ def pass_on_correction(session: Session, schedule: queries.Schedule, row: Progre
     session.flush()
     *_, previous, version = row.versions
     # Costs are öre by (the text of a budget line, year).
-    old_costs = queries.map_stated_costs(session, previous)
-    new_costs = queries.map_stated_costs(session, version)
+    old_costs = schedules.map_stated_costs(session, previous)
+    new_costs = schedules.map_stated_costs(session, version)
     changed_years = {year for (text, year), ore in new_costs.items() if ore != old_costs.get((text, year), 0)}
     years = {year for year in changed_years if date(year, 12, 31) <= row.ends_on}  # finished within the report's period
     last_number = max(schedule.sent)
@@ -39,9 +39,9 @@ def pass_on_correction(session: Session, schedule: queries.Schedule, row: Progre
             later.answers = later.answers | answers
 
 
-def restore_answers(session: Session, schedule: queries.Schedule, row: ProgressReport) -> None:
+def restore_answers(session: Session, schedule: schedules.Schedule, row: ProgressReport) -> None:
     """Give a report the answers that were last sent, with the costs that have been corrected since."""
     version = row.versions[-1]
     corrections = schedule.map_corrections(row.number, version, with_unaccepted=True)
-    costs = queries.map_corrected_costs(session, corrections)
+    costs = schedules.map_corrected_costs(session, corrections)
     row.answers = version.answers | {name_used_field(text, year): ore for (text, year), ore in costs.items()}

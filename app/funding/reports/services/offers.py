@@ -12,7 +12,9 @@ from app.association.organisation.queries import settings as settings_queries
 from app.documents.kinds.reports import LAGET
 from app.funding.initiatives.queries.names import list_secret_names
 from app.funding.ledger.queries import read_year
-from app.funding.reports import documents, queries
+from app.funding.reports import documents
+from app.funding.reports.queries import results
+from app.funding.reports.queries.schedules import list_schedules_since, load_reporting_years
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
@@ -44,10 +46,10 @@ def offer_situation(session: Session, _meeting: Meeting, items: Sequence[ItemRow
 def _build_data(session: Session, year: int | None) -> DocumentData:
     """Build the overview without small groups (rule SMALL) and secret names (rule O3), since annexes are passed on."""
     today = clock.today()
-    year = year or queries.load_reporting_years(session, today).latest  # if the item's heading names no single year
-    schedules = queries.list_schedules_since(session, year - 1)
+    year = year or load_reporting_years(session, today).latest  # if the item's heading names no single year
+    schedules = list_schedules_since(session, year - 1)
     smallest_shown_group = settings_queries.get_charter(session).smallest_group
-    situation = queries.load_situation(session, schedules, year=year, today=today, least=smallest_shown_group)
+    situation = results.load_situation(session, schedules, year=year, today=today, least=smallest_shown_group)
     if not situation.initiative_years:
         raise DomainError("report.no_initiatives", year=year)
     return documents.build_situation_context(

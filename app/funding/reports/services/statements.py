@@ -13,8 +13,8 @@ from app.funding.payments.services import disallowed_costs
 from app.funding.reports.domain import acceptance
 from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.models import DisallowedCost, ReportVersion
-from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.acceptance import Review, describe_claim, find_governing
+from app.funding.reports.queries.schedules import Schedule
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from app.funding.applications import domain
-from app.funding.applications.domain import ApplicationKind, InitiativeDirection, form, grant_changes
+from app.funding.applications.domain import form, grant_changes
+from app.funding.applications.domain.states import DIRECTION_WORDS, KIND_WORDS, ApplicationKind, InitiativeDirection
 from app.kernel.core.money import format_kronor, to_kronor
 from app.kernel.text.spreadsheets.table_writer import Cell, Ore
 
@@ -66,12 +66,12 @@ class PublicGrant:
         """Return what was applied for in words."""
         if self.topic:
             return grant_changes.get_topic_words(self.topic, adds_time=self.adds_time)
-        return domain.KIND_WORDS[self.kind]
+        return KIND_WORDS[self.kind]
 
     @property
     def direction_word(self) -> str:
         """Return the direction in a word, or nothing."""
-        return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
+        return DIRECTION_WORDS[self.direction] if self.direction else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from app.funding.applications.domain import DecisionKind, Stance
 from app.funding.applications.domain.opinions import describe_position
-from app.funding.rulings.domain import GRANTING, AppliedLine, Cell, Ruling, get_full_amounts, normalise_ruling
+from app.funding.applications.domain.states import DecisionKind, Stance
+from app.funding.rulings.domain.ruling import GRANTING, AppliedLine, Cell, Ruling, get_full_amounts, normalise_ruling
 from app.kernel.text.rich.stored_text import spell_out_links
 
 _KINDS = {

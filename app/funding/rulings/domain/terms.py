@@ -6,9 +6,22 @@ from datetime import date
 from app.association.register.domain.amounts import list_named_amounts
 from app.association.register.domain.rulings import MatterRuling, TermField, Terms, TermType, Verdict
 from app.association.register.domain.wording import states_reasons, word_as_release_3
-from app.funding.applications.domain import DecisionKind
-from app.funding.rulings import domain
-from app.funding.rulings.domain import APPLIED_PREFIX, AppliedLine, Ruling, Subject
+from app.funding.applications.domain.states import DecisionKind
+from app.funding.rulings.domain import clauses
+from app.funding.rulings.domain.ruling import (
+    APPLIED_PREFIX,
+    GRANTING,
+    AppliedLine,
+    Cell,
+    Ruling,
+    Subject,
+    can_be_granted_in_part,
+    correct_lines,
+    get_cell_field_name,
+    get_full_amounts,
+    normalise_ruling,
+    parse_cell_field_name,
+)
 from app.kernel.core.money import format_kronor
 
 _PROPOSED = "Föreslaget {}. För ett högre belopp väljer du Rätta eller ta bort på ärendets sida."
@@ -22,9 +35,9 @@ _VERDICTS = {
 _GRANTS = (Verdict.ADOPT,)
 
 
-def _get_partial_grant_cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, int]:
+def _get_partial_grant_cells(lines: Sequence[AppliedLine]) -> dict[Cell, int]:
     """Return what is applied for in each cell that can be granted in part."""
-    return dict(sorted(domain.get_full_amounts(lines).items())) if domain.can_be_granted_in_part(lines) else {}
+    return dict(sorted(get_full_amounts(lines).items())) if can_be_granted_in_part(lines) else {}
 
 
 def list_fields(subject: Subject, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
@@ -32,7 +45,7 @@ def list_fields(subject: Subject, lines: Sequence[AppliedLine]) -> tuple[TermFie
     texts = {line.position: line.text if len(lines) > 1 else "Belopp" for line in lines}
     amounts = [
         TermField(
-            domain.get_cell_field_name(year, position),
+            get_cell_field_name(year, position),
             f"{texts[position]} {year}",
             TermType.MONEY,
             _GRANTS,
@@ -90,9 +103,9 @@ def from_terms(verdict: Verdict, terms: Terms, subject: Subject, lines: Sequence
         for name, ore in terms.items()
         if name.startswith(APPLIED_PREFIX)
     }
-    lines = domain.correct_lines(lines, corrected)
+    lines = correct_lines(lines, corrected)
     applied = _get_partial_grant_cells(lines)
-    amounts = {cell: int(terms.get(domain.get_cell_field_name(*cell)) or 0) for cell in applied}
+    amounts = {cell: int(terms.get(get_cell_field_name(*cell)) or 0) for cell in applied}
     granted = DecisionKind.GRANT if amounts == applied else DecisionKind.GRANT_IN_PART
     ends_on = _parse_day(terms.get("ends_on"))
     ruling = Ruling(
@@ -105,7 +118,7 @@ def from_terms(verdict: Verdict, terms: Terms, subject: Subject, lines: Sequence
         starts_on=_parse_day(terms.get("starts_on")),
         applied=corrected,
     )
-    return domain.normalise_ruling(ruling, tuple(lines))
+    return normalise_ruling(ruling, tuple(lines))
 
 
 def to_matter_ruling(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLine]) -> MatterRuling:
@@ -114,15 +127,13 @@ def to_matter_ruling(ruling: Ruling, subject: Subject, lines: Sequence[AppliedLi
     if verdict.postpones:
         terms = {"reason": ruling.refer_to, "until": _format_day(ruling.table_to)}
     elif verdict is Verdict.ADOPT:
-        terms |= {
-            domain.get_cell_field_name(*cell): ruling.amounts.get(cell, 0) for cell in _get_partial_grant_cells(lines)
-        }
+        terms |= {get_cell_field_name(*cell): ruling.amounts.get(cell, 0) for cell in _get_partial_grant_cells(lines)}
         terms |= {"conditions": "\n".join(ruling.conditions)}
         terms |= {"ends_on": _format_day(ruling.ends_on or subject.new_end)}
     revised = {"organisation": ruling.organisation, "starts_on": _format_day(ruling.starts_on)}
     terms |= {name: value for name, value in revised.items() if value}
     terms |= {f"{APPLIED_PREFIX}{year}": ore for year, ore in ruling.applied.items()}
-    return MatterRuling(verdict, terms, domain.build_clauses(ruling, subject, lines))
+    return MatterRuling(verdict, terms, clauses.build_clauses(ruling, subject, lines))
 
 
 def is_same(placed: MatterRuling, proposed: Ruling, subject: Subject) -> bool:
@@ -130,18 +141,18 @@ def is_same(placed: MatterRuling, proposed: Ruling, subject: Subject) -> bool:
     own = to_matter_ruling(proposed, subject, ())
     amounts = {name: ore for name, ore in placed.terms.items() if isinstance(ore, int)}
     words = {name: term for name, term in placed.terms.items() if name not in amounts}
-    own_amounts = {domain.get_cell_field_name(*cell): ore for cell, ore in proposed.amounts.items() if ore}
+    own_amounts = {get_cell_field_name(*cell): ore for cell, ore in proposed.amounts.items() if ore}
     # What cannot be granted in part has no amounts among its terms.
     has_same_amounts = not amounts or own_amounts == {name: ore for name, ore in amounts.items() if ore}
     return (placed.verdict, words) == (own.verdict, own.terms) and has_same_amounts
 
 
-def read_amounts(placed: MatterRuling) -> dict[domain.Cell, int] | None:
+def read_amounts(placed: MatterRuling) -> dict[Cell, int] | None:
     """Return what a ruling grants; None for all that is applied for, when that cannot be granted in part."""
     if placed.verdict is not Verdict.ADOPT:
         return {}
     granted = {name: ore for name, ore in placed.terms.items() if not name.startswith(APPLIED_PREFIX)}
-    cells = {domain.parse_cell_field_name(name): ore for name, ore in granted.items() if isinstance(ore, int)}
+    cells = {parse_cell_field_name(name): ore for name, ore in granted.items() if isinstance(ore, int)}
     return {cell: ore for cell, ore in cells.items() if ore} if cells else None
 
 
@@ -164,8 +175,8 @@ def shows_amounts(stored: MatterRuling, effect: MatterRuling) -> bool:
 
 def summarize(ruling: Ruling, lines: Sequence[AppliedLine]) -> str:
     """Return "Sammanlagt 500 000 kr, 100 000 kr mindre än sökt"; "" where nothing is summed."""
-    applied = sum(_get_partial_grant_cells(domain.correct_lines(lines, ruling.applied)).values())
-    if ruling.kind not in domain.GRANTING or not applied:
+    applied = sum(_get_partial_grant_cells(correct_lines(lines, ruling.applied)).values())
+    if ruling.kind not in GRANTING or not applied:
         return ""
     shortfall = applied - ruling.total
     difference = f"{format_kronor(abs(shortfall))} {'mindre' if shortfall > 0 else 'mer'} än sökt"

@@ -8,20 +8,24 @@ from typing import Any
 from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import Session, joinedload, object_session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.queries import is_by_delegate, is_ruled
 from app.decisions.matters.queries.recusals import Recusal, list_recusals
-from app.funding.applications.domain import DecisionKind, form, grant_changes
+from app.funding.applications.domain import form, grant_changes
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import Content, DisplayTable
 from app.funding.applications.domain.grant_changes import Change, Grant
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.queries import get_answers, get_effective_answers
-from app.funding.rulings import domain, models
-from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after, terms
+from app.funding.rulings import models
+from app.funding.rulings.domain import ruling as ruling_rules
+from app.funding.rulings.domain import terms
+from app.funding.rulings.domain.clauses import build_clauses
+from app.funding.rulings.domain.ruling import GRANTING, Ruling, Stage, compute_grant_after
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -201,7 +205,7 @@ def find_ground(session: Session, decision: ApplicationDecision) -> str:
     )
     if entry is None or entry.sentence == _STATED_WITHOUT_GROUND:
         return ""
-    clauses = domain.build_clauses(
+    clauses = build_clauses(
         read_ruling(decision), build_subject(decision.application), list_applied_lines(session, decision.application_id)
     )
     is_this_one = entry.details.get("clauses") == list(word_as_release_2(clauses, decision.reasons))
@@ -219,9 +223,9 @@ def find_replaced_letter(session: Session, decision: ApplicationDecision) -> mod
     )
 
 
-def read_ruling(row: ApplicationDecision) -> domain.Ruling:
+def read_ruling(row: ApplicationDecision) -> ruling_rules.Ruling:
     """Convert a proposal or decision row to a Ruling value."""
-    return domain.Ruling(
+    return ruling_rules.Ruling(
         kind=row.kind,
         amounts={(line.year, line.position): line.ore for line in row.lines},
         conditions=tuple(row.conditions.splitlines()),
@@ -235,9 +239,9 @@ def read_ruling(row: ApplicationDecision) -> domain.Ruling:
     )
 
 
-def build_subject(application: Application) -> domain.Subject:
+def build_subject(application: Application) -> ruling_rules.Subject:
     """Build the facts about an application that a ruling's wording names."""
-    subject = db.from_row(domain.Subject, application, change=application.form.change)
+    subject = db.from_row(ruling_rules.Subject, application, change=application.form.change)
     return subject if subject.change else replace(subject, ends_on=find_applied_end(application))
 
 
@@ -258,19 +262,21 @@ def build_matter_ruling(session: Session, application: Application, ruling: Ruli
     return terms.to_matter_ruling(ruling, build_subject(application), list_applied_lines(session, application.id))
 
 
-def list_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
+def list_applied_lines(session: Session, application_id: int) -> tuple[ruling_rules.AppliedLine, ...]:
     """Return the lines applied for, with öre by year; memoized."""
     return memo.memoize(session, f"lines of {application_id}", lambda: _load_applied_lines(session, application_id))
 
 
-def _load_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
+def _load_applied_lines(session: Session, application_id: int) -> tuple[ruling_rules.AppliedLine, ...]:
     if change := session.get_one(Application, application_id).form.change:
         after = grant_changes.compute_requested_grant(change, get_effective_answers(session, application_id))
-        return domain.build_change_lines(grant_changes.compute_difference(change.before, after))
+        return ruling_rules.build_change_lines(grant_changes.compute_difference(change.before, after))
     budget = read_budget(get_answers(session, application_id).get(form.BUDGET))
-    lines = domain.build_applied_lines(budget)
-    if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(session, application_id):
-        return domain.build_applied_lines(budget, in_one=True)
+    lines = ruling_rules.build_applied_lines(budget)
+    if (lines[-1].position == ruling_rules.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(
+        session, application_id
+    ):
+        return ruling_rules.build_applied_lines(budget, in_one=True)
     return lines
 
 
@@ -280,7 +286,7 @@ def get_grant_after_change(session: Session, application: Application, change: C
     if decision_row is None:
         raise RuntimeError(f"The change {application.id} has no decision in effect")
     lines = list_applied_lines(session, application.id)
-    return domain.compute_grant_after(change, build_subject(application), read_ruling(decision_row), lines)
+    return ruling_rules.compute_grant_after(change, build_subject(application), read_ruling(decision_row), lines)
 
 
 def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
@@ -289,7 +295,7 @@ def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
     query = query.where(
         ApplicationDecision.application_id == application_id,
         models.GrantLine.position == 0,
-        models.GrantLine.text == domain.WHOLE_AMOUNT,
+        models.GrantLine.text == ruling_rules.WHOLE_AMOUNT,
     )
     return session.scalar(query.limit(1)) is not None
 
@@ -345,7 +351,7 @@ def select_granted_by_year() -> Select[*tuple[Any, ...]]:
     return (
         select(models.GrantLine.year, func.sum(models.GrantLine.ore))
         .join(ApplicationDecision, ApplicationDecision.id == models.GrantLine.decision_id)
-        .where(ApplicationDecision.kind.in_(domain.GRANTING))
+        .where(ApplicationDecision.kind.in_(ruling_rules.GRANTING))
         .group_by(models.GrantLine.year)
     )
 

@@ -11,14 +11,15 @@ from sqlalchemy.orm import Session, contains_eager, joinedload
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.documents import kinds
 from app.documents.files.models import Document, FileVersion
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
-from app.funding.rulings.domain import GRANTING, Amounts, Cell, Ruling, Stage, get_full_amounts, terms
+from app.funding.rulings.domain import terms
+from app.funding.rulings.domain.ruling import GRANTING, Amounts, Cell, Ruling, Stage, get_full_amounts
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.kernel.database import memo
 from app.kernel.database.prepared_statements import BoundStatement, Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 
 

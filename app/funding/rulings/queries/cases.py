@@ -8,7 +8,7 @@ from app.association.register.models import Case
 from app.decisions.matters.models import SignedRuling
 from app.decisions.matters.queries import list_applied, shared_paragraphs
 from app.decisions.matters.queries.recusals import map_related_cases
-from app.funding.applications.domain import GRANTED, UNDECIDED, ApplicationOutcome
+from app.funding.applications.domain.states import GRANTED, UNDECIDED, ApplicationOutcome
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_application_for_case
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements.queries.in_force import describe_change_leaving_money, find_in_force_in_chain
 from app.funding.applications.models import Application
-from app.funding.rulings.domain import GRANTING, AppliedLine, Ruling, compute_grant_after, describe_unfunded_end
+from app.funding.rulings.domain.ruling import GRANTING, AppliedLine, Ruling, compute_grant_after, describe_unfunded_end
 from app.funding.rulings.queries import build_subject
 
 _BELOW_PAID = (

@@ -10,14 +10,15 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
 from app.association.register.domain.rulings import FrameUse
-from app.funding.applications import domain, models
+from app.funding.applications import models
+from app.funding.applications.domain.states import PENDING, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments import queries as payment_queries
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Amounts, Ruling
 from app.funding.rulings.domain.frame import YEARS_SHOWN, FrameFacts, FrameYear, compute_frame_years
+from app.funding.rulings.domain.ruling import Amounts, Ruling
 from app.funding.rulings.models import FundFrame
 from app.funding.rulings.queries.agenda import map_placed_amounts
 from app.kernel.core import clock, money
@@ -113,7 +114,7 @@ def map_agenda_usage(session: Session) -> dict[int, dict[int, int]]:
     """Return the öre by year that each application's agenda item would take from the frame; memoized."""
 
     def compute_usage(application_id: int, amounts: Amounts) -> dict[int, int]:
-        ruling = Ruling(domain.DecisionKind.GRANT, amounts)
+        ruling = Ruling(DecisionKind.GRANT, amounts)
         if min(amounts.values(), default=0) >= 0:
             return ruling.by_year
         return compute_frame_usage(session, session.get_one(Application, application_id), ruling)
@@ -138,7 +139,7 @@ def load_frame_facts(
     reserved, ledger = _sum_reserved(session), read_grants(session, years).within_frame()
     here: dict[int, int] = {}
     here_reserved: dict[int, int] = {}
-    if application and ruling and application.state in domain.PENDING:
+    if application and ruling and application.state in PENDING:
         here = compute_frame_usage(session, application, ruling)
         if application.reserved:
             here_reserved = queries.fetch_ore_by_year(
@@ -158,11 +159,11 @@ def load_frame_facts(
 
 def _sum_reserved(session: Session) -> dict[bool, dict[int, int]]:
     """Return what is reserved by year, for what is on an agenda (True) and for other pending."""
-    on_agenda = Application.state == domain.ApplicationState.ON_AGENDA
+    on_agenda = Application.state == ApplicationState.ON_AGENDA
     rows = session.execute(
         _select_reserved_by_year()
         .add_columns(on_agenda)
-        .where(Application.state.in_([*domain.PENDING, domain.ApplicationState.ON_AGENDA]))
+        .where(Application.state.in_([*PENDING, ApplicationState.ON_AGENDA]))
         .group_by(on_agenda)
     )
     reserved_by_placement: dict[bool, dict[int, int]] = {True: {}, False: {}}

@@ -12,11 +12,11 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.register.models import Record
-from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.grant_changes import describe_applied_amount
 from app.funding.applications.domain.opinions import describe_past_position
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application, CompletionRequest, Preparation
-from app.funding.rulings.domain import format_referral_purpose
+from app.funding.rulings.domain.clauses import format_referral_purpose
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.database import secrecy

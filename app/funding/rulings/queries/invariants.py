@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.queries.carry_overs import sum_carried_by_line
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.grant_changes import sum_by_year

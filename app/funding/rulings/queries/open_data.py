@@ -6,12 +6,12 @@ from typing import Any
 from sqlalchemy import extract, func, select
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import DecisionCited
+from app.association.register.domain.matters import DecisionCited
 from app.association.register.models import Case
 from app.decisions.matters.domain import Doubt
 from app.decisions.matters.queries.appeals import has_appeals, list_court_doubts
 from app.decisions.public_minutes.queries import map_masked_paragraphs
-from app.funding.applications import domain
+from app.funding.applications.domain.states import GRANTED
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import get_answers
 from app.funding.figures.domain.secrecy import UNNAMED
@@ -20,7 +20,7 @@ from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db, memo, secrecy
 from app.kernel.text import sensitive_content
 
-_GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
+_GRANTED = Application.outcome.in_(GRANTED) & ~Application.moved_in
 
 
 def list_grant_years(session: Session) -> list[int]:

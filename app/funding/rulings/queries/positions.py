@@ -5,12 +5,12 @@ from dataclasses import replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload
 
-from app.funding.applications.domain import Stance
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET
+from app.funding.applications.domain.states import Stance
 from app.funding.applications.models import Preparation
-from app.funding.rulings.domain import build_applied_lines
 from app.funding.rulings.domain.positions import Position
+from app.funding.rulings.domain.ruling import build_applied_lines
 
 
 def find_position(session: Session, application_id: int) -> Position | None:

@@ -6,13 +6,14 @@ from flask import make_response, redirect, request, url_for
 
 from app.decisions.matters.routes import find_paragraph_url
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access, ApplicationState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, application_view, redirect_to_page
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.domain.positions import Position, draft_proposal, needs_division
+from app.funding.rulings.domain.ruling import Ruling, get_full_amounts
 from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries

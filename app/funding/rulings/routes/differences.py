@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from flask import flash, url_for
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import Access
+from app.funding.applications.domain.access import Access
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
 from app.funding.applications.routes import ONE, POST, application_view, redirect_to_page
@@ -20,7 +20,8 @@ from app.kernel.http import ui
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import ViewResponse, redirect_to
-from app.meetings.agenda.domain import NOT_OVER, Panel, PanelLack
+from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
+from app.meetings.agenda.domain.meeting.states import NOT_OVER
 from app.meetings.agenda.queries.items.agenda import has_item_with_ruling
 
 if TYPE_CHECKING:

@@ -9,21 +9,22 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.domain.wording import format_advice, list_wordings
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.preparation.services.board import briefs
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries.agenda import find_placement, is_unsent
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem

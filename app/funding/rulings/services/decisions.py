@@ -2,12 +2,12 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.funding.applications import services
-from app.funding.applications.domain import ApplicationEvent, DecisionKind
+from app.funding.applications.domain.states import ApplicationEvent, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
-from app.funding.rulings.domain import OUTCOMES, Ruling, Stage
+from app.funding.rulings.domain.ruling import OUTCOMES, Ruling, Stage
 from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.services.proposals import write_ruling
 from app.kernel.core import clock, money

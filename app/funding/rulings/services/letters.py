@@ -5,8 +5,8 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.association.outgoing import services as outgoing
-from app.association.register.domain import RecordDirection
-from app.decisions.notice_board import services as notice_board
+from app.association.register.domain.records import RecordDirection
+from app.decisions.notice_board.services import postings
 from app.documents import kinds
 from app.documents.files import services as files
 from app.funding.agreements.services import apply_by_letter
@@ -14,7 +14,7 @@ from app.funding.applications import documents as application_documents
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.queries.doubts import require_no_doubt
 from app.funding.applications.services import advance_application, get_case_id, record_audit, register_in_case
@@ -44,7 +44,7 @@ def get_decision_and_letter(
     sent_letter = queries.find_letter(session, decision.id)
     if sent_letter is not None and sent_letter.file_version.data is not None:
         return decision, sent_letter.file_version.data
-    last_day = notice_board.find_last_day_to_appeal(session, paragraph.record_id)
+    last_day = postings.find_last_day_to_appeal(session, paragraph.record_id)
     if built:
         return decision, {**built, "overklagande": documents.format_appeal_text(session, decision, last_day)}
     return decision, documents.build_letter_context(session, application, decision, paragraph, appeal_ends=last_day)

@@ -3,15 +3,24 @@
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.register.domain import MeetingAhead
-from app.funding.applications import domain as application_domain
+from app.association.register.domain.matters import MeetingAhead
 from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import PENDING, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import IN_DECISION, record_audit, require_no_personal_numbers
-from app.funding.rulings import domain, queries
-from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings import queries
+from app.funding.rulings.domain import clauses
+from app.funding.rulings.domain.ruling import (
+    GRANTING,
+    Ruling,
+    Stage,
+    correct_lines,
+    normalise_end_date,
+    normalise_ruling,
+    require_years_in_period,
+    validate_ruling,
+)
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.funding.rulings.queries.agenda import find_placement, read_placed_ruling
 from app.funding.rulings.services import agenda_updates
@@ -23,7 +32,7 @@ from app.kernel.text.clauses import format_clause
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 
-PROPOSABLE = (application_domain.PENDING - {ApplicationState.SUBMITTED}) | {ApplicationState.ON_AGENDA}
+PROPOSABLE = (PENDING - {ApplicationState.SUBMITTED}) | {ApplicationState.ON_AGENDA}
 
 
 def save_proposal(
@@ -78,9 +87,9 @@ def validate_proposed_ruling(session: Session, application: Application, propose
     Raises:
         DomainError: on the field that is wrong (rules PART, A5, F3, F4).
     """
-    lines = domain.correct_lines(queries.list_applied_lines(session, application.id), proposed.applied)
-    ruling = domain.normalise_ruling(proposed, lines)
-    domain.validate_ruling(ruling, lines)
+    lines = correct_lines(queries.list_applied_lines(session, application.id), proposed.applied)
+    ruling = normalise_ruling(proposed, lines)
+    validate_ruling(ruling, lines)
     if ruling.table_to:
         day = queries.find_board_day(session, application.id) or clock.today()
         if ruling.table_to <= day:
@@ -88,9 +97,9 @@ def validate_proposed_ruling(session: Session, application: Application, propose
     attested = bool(queries.find_paragraph_awaiting_ruling(session, application))
     agreed_end = application.extends.ends_on if ruling.ends_on and application.extends else None
     subject = queries.build_subject(application)
-    ruling = domain.normalise_end_date(ruling, subject, attested=attested, agreed_end=agreed_end)
+    ruling = normalise_end_date(ruling, subject, attested=attested, agreed_end=agreed_end)
     if not (attested or subject.change or application.decided_on):
-        domain.require_years_in_period(ruling, subject)
+        require_years_in_period(ruling, subject)
     require_no_personal_numbers(
         session,
         notifications.get_screening_place(application),
@@ -104,7 +113,7 @@ def validate_proposed_ruling(session: Session, application: Application, propose
     # A short change keeps the purpose. That of an imported grant was assessed back then, and a file states its own.
     first = application_queries.list_application_chain(session, application)[-1] if application.topic else application
     is_purpose_settled = first.moved_in or first.is_received_file
-    if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or is_purpose_settled):
+    if ruling.kind in GRANTING and not (purpose.get("purposes") or is_purpose_settled):
         raise DomainError("grant.no_purpose", field="kind")
     return ruling
 
@@ -156,7 +165,7 @@ def build_grant_lines(session: Session, application: Application, ruling: Ruling
 def compose_clauses(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:
     """Return the att-satser of a ruling, without the word "att"."""
     subject = queries.build_subject(application)
-    return domain.build_clauses(ruling, subject, queries.list_applied_lines(session, application.id))
+    return clauses.build_clauses(ruling, subject, queries.list_applied_lines(session, application.id))
 
 
 def list_open_meetings(session: Session) -> tuple[MeetingAhead, ...]:

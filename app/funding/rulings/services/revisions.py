@@ -11,13 +11,14 @@ from sqlalchemy.orm import Session
 from app.decisions.matters.queries.appeals import is_record_annulled
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.exchange import merge_answers
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as application_services
-from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, grant_changes
+from app.funding.applications.domain import grant_changes
 from app.funding.applications.domain.grant_changes import Line
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applying.services.corrections import correct_applied_amounts, following_names
 from app.funding.initiatives import queries as initiative_queries
@@ -28,17 +29,10 @@ from app.funding.payments.domain import WITH_ASSOCIATION, RequestState
 from app.funding.payments.queries import debts
 from app.funding.payments.services import revisions
 from app.funding.payments.services.waivers import lower_groundless_waivers
-from app.funding.reports.queries import has_begun_reporting
+from app.funding.reports.queries.schedules import has_begun_reporting
 from app.funding.rulings import queries
-from app.funding.rulings.domain import (
-    GRANTING,
-    OUTCOMES,
-    Ruling,
-    Stage,
-    correct_lines,
-    get_full_amounts,
-    summarize_ruling,
-)
+from app.funding.rulings.domain.clauses import summarize_ruling
+from app.funding.rulings.domain.ruling import GRANTING, OUTCOMES, Ruling, Stage, correct_lines, get_full_amounts
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.services.proposals import build_grant_lines
 from app.kernel.core import clock

@@ -14,19 +14,20 @@ from sqlalchemy.orm import Session
 from app.association.register.services import cases as register_cases
 from app.funding.agreements import exchange as imported_grants
 from app.funding.agreements import queries as agreements
-from app.funding.agreements.domain import PlannedReport, build_default_reports
+from app.funding.agreements.domain.default_plans import build_default_reports
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.domain.terms import PlannedReport
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.agreements.queries.report_plans import get_rules
 from app.funding.agreements.services import replace_terms
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import NO_DAY, OwnAnswers
 from app.funding.payments.queries import lock_initiative
 from app.funding.payments.services import record_account_change, revisions, waivers
-from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.schedules import get_schedule
 from app.funding.rulings import queries
-from app.funding.rulings.domain import WHOLE_AMOUNT, Stage
+from app.funding.rulings.domain.ruling import WHOLE_AMOUNT, Stage
 from app.funding.rulings.models import ApplicationDecision, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

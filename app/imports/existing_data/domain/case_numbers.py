@@ -5,7 +5,7 @@ from contextlib import suppress
 from datetime import date
 from itertools import product
 
-from app.association.register.domain import parse_foreign_number
+from app.association.register.domain.case_numbers import parse_foreign_number
 from app.imports.existing_data.domain.rows import parse_day
 from app.imports.existing_data.domain.source import SourceCell
 from app.kernel.text import cleaning, parsing

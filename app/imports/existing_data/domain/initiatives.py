@@ -7,7 +7,7 @@ from datetime import date
 from typing import Any
 
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
-from app.funding.applications.domain import DIRECTION_WORDS, InitiativeDirection
+from app.funding.applications.domain.states import DIRECTION_WORDS, InitiativeDirection
 from app.imports.existing_data.domain import grant_facts, grant_tables, grant_texts
 from app.imports.existing_data.domain.grant_facts import Amount, GrantFacts
 from app.imports.existing_data.domain.mapping import Mapper

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.imports.existing_data.domain import mentions, people_lists, terms
 from app.imports.existing_data.domain.mapping import Mapper
 from app.imports.existing_data.domain.mentions import MentionKind

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
-from app.association.organisation.domain import ROLE_WORDS
+from app.association.organisation.domain.bodies import ROLE_WORDS
 from app.imports.existing_data.domain import flow, mentions
 from app.imports.existing_data.domain.headers import TableHeader, split_stacked_tables
 from app.imports.existing_data.domain.mapping import Mapper

@@ -8,8 +8,8 @@ from datetime import date
 from itertools import pairwise
 from typing import Any
 
-from app.association.organisation.domain import format_pattern_for_display
-from app.association.register.domain import ForeignNumber, format_case_number, parse_foreign_number
+from app.association.organisation.domain.number_patterns import format_pattern_for_display
+from app.association.register.domain.case_numbers import ForeignNumber, format_case_number, parse_foreign_number
 from app.imports.existing_data.domain import register_outline, times
 from app.imports.existing_data.domain.case_numbers import is_excel_month_serial, parse_case_number
 from app.imports.existing_data.domain.headers import TableHeader, build_synonyms, find_header, split_stacked_tables

@@ -3,7 +3,7 @@
 import re
 from datetime import date, timedelta
 
-from app.association.organisation.domain import Charter, compute_term
+from app.association.organisation.domain.charter import Charter, compute_term
 from app.imports.existing_data.domain.mapping import Mapper
 from app.imports.existing_data.domain.mentions import MentionKind
 from app.imports.existing_data.domain.people_lists import Facts

@@ -18,7 +18,7 @@ from app.imports.existing_data.domain.source import comparison_key
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import OPENED
+from app.meetings.agenda.domain.meeting.states import OPENED
 
 if TYPE_CHECKING:
     from app.funding.applications.models import Application

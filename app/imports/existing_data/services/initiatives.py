@@ -5,7 +5,7 @@ from itertools import count
 from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
-from app.association.register.domain import build_counter_name, parse_foreign_number
+from app.association.register.domain.case_numbers import build_counter_name, parse_foreign_number
 from app.association.register.services import cases as register_cases
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications import queries as applications

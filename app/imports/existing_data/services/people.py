@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts, person_lookup
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services import seats as seat_services

@@ -7,18 +7,13 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import Charter, format_pattern_for_display, parse_typed_pattern
+from app.association.organisation.domain.charter import Charter
+from app.association.organisation.domain.number_patterns import format_pattern_for_display, parse_typed_pattern
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.association.register import queries as cases
-from app.association.register.domain import (
-    Confidentiality,
-    EarlierCase,
-    RecordDirection,
-    RecordFacts,
-    build_counter_name,
-    parse_foreign_number,
-)
+from app.association.register.domain.case_numbers import build_counter_name, parse_foreign_number
+from app.association.register.domain.records import Confidentiality, EarlierCase, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
-from app.kernel.database import exchange
-from app.kernel.database.exchange import (
+from app.kernel.database.exchange import formats, json_schema
+from app.kernel.database.exchange.formats import (
     Field,
     FilePart,
     Format,
@@ -50,7 +50,7 @@ class Exporter:
 
     def _load(self, parts: Parts, parents: Iterable[Any]) -> None:
         """Load and index the parents' rows of each part, and recursively their children."""
-        for part in exchange.flatten_parts(parts):
+        for part in formats.flatten_parts(parts):
             column = getattr(part.model, part.parent)
             parent_keys = {getattr(row, part.through) for row in parents}
             primary_key = part.model.__mapper__.primary_key
@@ -84,12 +84,12 @@ class Exporter:
 
     def _convert_value(self, field: Field, value: Any) -> Any:
         if field.link is None or value is None:
-            return exchange.serialize_value(value)
+            return formats.serialize_value(value)
         return field.link.serialize(self, value)
 
     def include_column(self, column: Column[Any], value: Any) -> bool:
         """Decide whether to write a column. One added after version 1 is omitted when it has its default value."""
-        return self._include(str(column), has_value=exchange.serialize_value(value) != exchange.json_default(column))
+        return self._include(str(column), has_value=formats.serialize_value(value) != formats.json_default(column))
 
     def _include(self, name: str, *, has_value: bool) -> bool:
         """Decide whether to write a column or part."""
@@ -179,7 +179,7 @@ def parse_file(
         _check_format_and_version(
             file_format, document.get("format", file_format.name), document.setdefault("version", 1)
         )
-    validate(document, exchange.build_schema(file_format))
+    validate(document, json_schema.build_schema(file_format))
     _fill_defaults(file_format, document)
     raise_if_problems(problem for listed in file_format.lists for problem in listed.validate(document))
     context = ValidationContext(session, document)
@@ -245,7 +245,7 @@ def _fill_defaults(file_format: Format, document: Json) -> None:
         _fill_missing_parts(part.parts, row_json)  # before the walk descends into its children
         for field in file_format.fields(part):
             if field.key not in row_json and field.name != part.keyed:
-                row_json[field.key] = exchange.json_default(field.column)
+                row_json[field.key] = formats.json_default(field.column)
 
 
 def _fill_missing_parts(parts: Parts, container: Json) -> None:
@@ -367,7 +367,7 @@ class Importer:
 
     def _convert_value(self, field: Field, value: Any, parent: Any) -> Any:
         if field.link is None or value is None:
-            return exchange.deserialize_value(field.column, value)
+            return formats.deserialize_value(field.column, value)
         return field.link.resolve(self, value, parent)
 
     def _enqueue(self, parts: Parts, container: Json, parent: Any) -> None:
@@ -424,7 +424,7 @@ class Importer:
         for name, borrowed in part.borrowed.items():
             for row, row_json in pairs:
                 if row_json[name] is not None:
-                    borrowed.write(self.session, row, exchange.deserialize_value(borrowed.column, row_json[name]))
+                    borrowed.write(self.session, row, formats.deserialize_value(borrowed.column, row_json[name]))
         self.session.flush()
 
 

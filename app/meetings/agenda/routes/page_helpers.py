@@ -11,11 +11,12 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.mail import statuses
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import domain
 from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
-from app.meetings.agenda.domain import MeetingState, PanelLack
 from app.meetings.agenda.domain.items import agenda
 from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting.panels import PanelLack
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import SUMMONS_WORDS
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.agenda.queries.meeting.meetings import MeetingWhole, RecipientRow, SummonsRow
@@ -72,9 +73,9 @@ def _build_item_facts(item: ItemRow, fixed_headings: Container[str]) -> progress
     return progress.ItemFacts(
         id=item.id,
         label=item.label,
-        kind=domain.ItemKind.INFORMATION if item.is_close else item.kind,
+        kind=agenda.ItemKind.INFORMATION if item.is_close else item.kind,
         has_proposal=bool(item.clauses),
-        fixed=item.standing is not domain.StandingPart.NONE or (item.heading in fixed_headings and is_empty),
+        fixed=item.standing is not agenda.StandingPart.NONE or (item.heading in fixed_headings and is_empty),
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
         has_annex=bool(item.annexes),
@@ -162,7 +163,7 @@ def _build_recipient_row(recipient: RecipientRow) -> dict[str, str]:
 def build_summons_view(summons: SummonsRow) -> dict[str, Any]:
     """Build the template data for a sent summons and each recipient's delivery status."""
     return {
-        "word": domain.SUMMONS_WORDS[summons.kind],
+        "word": SUMMONS_WORDS[summons.kind],
         "version": summons.version,
         "document": summons.file_version_id is not None,
         "sent_at": summons.sent_at,

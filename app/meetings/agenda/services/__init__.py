@@ -8,8 +8,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
 from app.kernel.core.panels import PanelLink
 from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
-from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.domain.meeting.calendar import CalendarEntry
+from app.meetings.agenda.domain.meeting.panels import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import build_calendar_event, build_resumed_event, name_association
 from app.meetings.agenda.services.annexes.annex_files import (

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.database import secrecy
 from app.meetings.corrections import queries

@@ -12,11 +12,12 @@ from enum import StrEnum
 from functools import cached_property, wraps
 from typing import Any, ClassVar, cast
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.text.rich.rich_text import RichText
-from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPart
-from app.meetings.agenda.domain.items.agenda import is_close
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, is_close
+from app.meetings.agenda.domain.meeting.hours import Hours
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable, build_presence_table, has_recusal
 from app.meetings.minutes.domain.decision.decision_draft import Draft, draft_from_text

@@ -3,9 +3,9 @@
 from collections.abc import Container, Iterator, Sequence
 from datetime import date, time
 
-from app.association.organisation.domain import strip_abbreviation
+from app.association.organisation.domain.bodies import strip_abbreviation
 from app.kernel.text.swedish import format_day, format_time, join_words, pluralize
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.attendance import presence
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable, Service
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, format_question_suffix

@@ -7,9 +7,9 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
-from app.association.organisation.domain import fill_pattern
+from app.association.organisation.domain.number_patterns import fill_pattern
 from app.kernel.core.panels import PanelLink
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 # The lines under "Expedieras till" that stand for several recipients. Signed minutes hold them word for word.
 ALL_MEMBERS = "Förbundets medlemmar"

@@ -13,8 +13,7 @@ from app.association.register.domain.rulings import MatterStage, Verdict
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http import forms
-from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.items.agenda import KIND_WORDS
+from app.meetings.agenda.domain.items.agenda import KIND_WORDS, ItemKind, StandingPart
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.decision.decision_checks import (

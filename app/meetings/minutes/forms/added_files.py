@@ -4,7 +4,7 @@ from typing import Any
 
 from flask_wtf.file import FileField, FileRequired
 
-from app.association.register.domain import PROVISION_EXAMPLE
+from app.association.register.domain.records import PROVISION_EXAMPLE
 from app.documents.files.domain import ACCEPT, ALLOWED_TYPES_TEXT
 from app.kernel.http import forms
 from app.meetings.minutes.forms.deliberation import AtParagraphForm

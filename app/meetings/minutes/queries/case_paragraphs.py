@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.database import memo
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import ATTESTED

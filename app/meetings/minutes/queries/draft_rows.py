@@ -13,7 +13,8 @@ from app.association.organisation.models import Seat
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart, MeetingState
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries.summons.guests import select_invited, select_part
 from app.meetings.minutes import models

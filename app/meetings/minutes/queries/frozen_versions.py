@@ -22,8 +22,8 @@ from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.erasure_log import ErasedRow
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import ItemKind, MeetingState
-from app.meetings.agenda.domain.items.agenda import PROCEDURAL_PARTS, StandingPart
+from app.meetings.agenda.domain.items.agenda import PROCEDURAL_PARTS, ItemKind, StandingPart
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.legacy_minutes.models import EarlierMinutes

@@ -8,7 +8,8 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.meetings.agenda.domain import OPENED, Hours
+from app.meetings.agenda.domain.meeting.hours import Hours
+from app.meetings.agenda.domain.meeting.states import OPENED
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.meetings import MeetingRow
 from app.meetings.corrections.models import Correction

@@ -10,8 +10,9 @@ from sqlalchemy import exists, literal, or_, select, union, union_all
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import BodyKind, Charter
 from app.association.organisation.domain.board_size import NO_FIXED_SIZE, BoardSize
+from app.association.organisation.domain.bodies import BodyKind
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.rulings import MatterRuling
@@ -20,8 +21,8 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import counters, db, memo
 from app.kernel.database.audit_log import StateChange
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import ItemKind, MeetingEvent
-from app.meetings.agenda.domain.items.agenda import compute_item_labels
+from app.meetings.agenda.domain.items.agenda import ItemKind, compute_item_labels
+from app.meetings.agenda.domain.meeting.states import MeetingEvent
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.meetings.agenda.queries.annexes.annex_withdrawal import is_withdrawn
 from app.meetings.minutes import models

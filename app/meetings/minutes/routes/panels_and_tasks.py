@@ -7,15 +7,17 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import CasePanel, DecisionCited
+from app.association.register.domain.matters import CasePanel, DecisionCited
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
+from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
 from app.kernel.http import ui
-from app.meetings.agenda.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.agenda.domain.meeting.not_held import NOT_HELD_WORD, describe_comers
+from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.policies import READ_AGENDA
 from app.meetings.minutes import policies, queries
 from app.meetings.minutes.domain.lifecycle.adjournment_days import format_moment

@@ -9,7 +9,7 @@ from flask import Blueprint, g, make_response, render_template, request, url_for
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.documents.files.domain import CSV, TXT
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound

@@ -17,7 +17,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.meeting.meetings import SentPapers

@@ -11,7 +11,7 @@ from collections.abc import Collection, Sequence
 from app.association.register.domain.funding_cases import states_verdict
 from app.kernel.text.clauses import CONDITION_LABEL, REASONS_LABEL
 from app.kernel.text.word.word_lines import Line
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision import standard_clauses
 from app.meetings.minutes.domain.decision.chair_election import digest_clause
 from app.meetings.minutes.domain.decision.decision_draft import Draft

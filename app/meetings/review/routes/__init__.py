@@ -19,7 +19,8 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState, Panel, PanelLack
+from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import build_signed_context

@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.kernel.database import secrecy
-from app.meetings.agenda.domain import AnnexOffer, StandingPart
+from app.meetings.agenda.domain.annexes.annex_offers import AnnexOffer
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries import ItemRow
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.signing import queries

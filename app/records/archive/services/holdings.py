@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.domain.records import CaseState, RecordDirection
 from app.documents.files.domain import DOCX
 from app.documents.word import marks
 from app.funding.figures import services as figures

@@ -7,7 +7,7 @@ from datetime import timedelta
 from sqlalchemy import Text, cast, or_, select, union
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import is_rewording
+from app.association.register.domain.change_log import is_rewording
 from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamPaper
 from app.documents.files.models import Document, FileVersion, PdfCopy

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files.domain import EMAIL_KIND, ERASED_SHA256, RECEIVED_KIND
 from app.documents.files.models import Document, FileVersion
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application, ApplicationFile, Submission
 from app.kernel.core import clock
 from app.kernel.database.audit_log import AuditEntry

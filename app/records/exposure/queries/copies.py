@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.queries import MAY_ARRIVE
 from app.config import ROOT
-from app.decisions.public_minutes import domain as minutes
+from app.decisions.public_minutes.domain import public_text
 from app.decisions.public_minutes.domain.masking import shows_between
 from app.decisions.public_minutes.models import Masking, PublishedVersion, ShownParagraph
 from app.documents.secret_text import queries as secret_text
@@ -57,7 +57,7 @@ def iter_shown_masks(session: Session, passages: Sequence[Passage]) -> Iterator[
     for passage in passages:
         mask = session.get_one(Masking, passage.row_id)
         for version in _list_open_versions(session, minutes_version_id=mask.minutes_version_id):
-            if shows_between(minutes.get_text(version.data, mask.path), passage.before, passage.after):
+            if shows_between(public_text.get_text(version.data, mask.path), passage.before, passage.after):
                 yield version, PublishedCopy(mask.path, passage.text, passage)
 
 
@@ -74,7 +74,7 @@ def map_published_copies(
     for version in _list_open_versions(session):
         own_annexes = [annex for annex in annexes if annex.meeting_id == version.minutes_version.meeting_id]
         copies = list(_iter_annex_titles(version, own_annexes))
-        for path, text in minutes.iter_texts(version.data):
+        for path, text in public_text.iter_texts(version.data):
             copies += [PublishedCopy(path, match.text, match.passage) for match in check.list_matches(text)]
         if copies:
             by_version[version] = copies
@@ -87,7 +87,7 @@ def _iter_annex_titles(version: PublishedVersion, annexes: Sequence[Annex]) -> I
         if is_citation(annex.title):  # the title is only a record's number, and reveals nothing
             continue
         source = Passage(PassageKind.NAME, annex.title, Annex.__tablename__, annex.id)
-        for path, text in minutes.iter_texts(version.data):
+        for path, text in public_text.iter_texts(version.data):
             if ".bilagor." in path and text == f"Bilaga {annex.number}, {annex.title}":
                 yield PublishedCopy(path, annex.title, source)
 

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.models import MemberOrganisation
 from app.association.outgoing.domain import name_email
 from app.association.outgoing.queries import Receipt, Rows
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import Record, RecordFile
 from app.decisions.circulation.domain import Audience
 from app.decisions.circulation.models import Circulation

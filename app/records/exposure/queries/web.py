@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.models import Setting
 from app.association.register.models import Case, Record
-from app.decisions.public_minutes.domain import MASK
+from app.decisions.public_minutes.domain.findings import MASK
 from app.decisions.public_minutes.models import PublishedVersion
 from app.funding.applications.models import Application
 from app.kernel.core import clock

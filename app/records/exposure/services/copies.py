@@ -17,8 +17,8 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.queries import Receipt, find_case_number, list_receipts
 from app.association.register.services.readers import COPIED_TO_WEB, Rows
-from app.decisions.public_minutes import domain as minutes
 from app.decisions.public_minutes import services as publishing
+from app.decisions.public_minutes.domain import public_text
 from app.documents.screening import queries as screening
 from app.documents.secret_text import queries as secret_text
 from app.documents.secret_text.domain import PassageKind
@@ -121,7 +121,9 @@ def _build_minutes_finding(
         OutboxMessage.__tablename__: {copy.message_id for copy in sent},
         "minutes_version": {version.minutes_version_id},  # finds the recipients even if the e-mail's text is erased
     }
-    places = dict.fromkeys(minutes.describe_path(version.data, copy.path).partition(",")[0] for copy in version_copies)
+    places = dict.fromkeys(
+        public_text.describe_path(version.data, copy.path).partition(",")[0] for copy in version_copies
+    )
     return Finding(
         key=f"{_MINUTES_KEY_PREFIX}{version.minutes_version_id}",
         reference=f"Text med sekretess i {join_words(places).lower()} den {format_day(version.meeting_on)}",

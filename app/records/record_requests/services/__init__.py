@@ -8,7 +8,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.inbox import services as inbox
-from app.association.register.domain import CaseState, RecordDirection, RecordFacts
+from app.association.register.domain.records import CaseState, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.documents.sealing import services as sealing

@@ -8,7 +8,7 @@ from itertools import islice
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session, contains_eager
 
-from app.association.register.domain import CaseState
+from app.association.register.domain.records import CaseState
 from app.association.register.models import Case, CaseLink, Record, RecordFile
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import Document, FileVersion

@@ -9,10 +9,10 @@ from sqlalchemy import Select, exists, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import REGULAR_SEATS, BodyKind
+from app.association.organisation.domain.bodies import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, Seat
 from app.association.organisation.queries import seats as seat_queries
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import Verdict
 from app.association.register.models import Record
 from app.documents.files.models import FileVersion

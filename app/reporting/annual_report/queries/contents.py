@@ -9,10 +9,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.register.models import Record
-from app.funding.applications.domain import DIRECTION_WORDS
+from app.funding.applications.domain.states import DIRECTION_WORDS
 from app.funding.applications.models import Application, ApplicationSection
 from app.funding.figures.domain.exhibits import Picture, Table
 from app.funding.initiatives.domain import InitiativeState, OwnAnswers
@@ -20,7 +20,7 @@ from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.initiatives.queries import describe_owners
 from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.queries import build_initiative_activity
-from app.funding.reports import queries as report_queries
+from app.funding.reports.queries import results, schedules
 from app.funding.rulings.queries import open_data
 from app.kernel.core.actor import Role
 from app.kernel.database import db, secrecy
@@ -102,7 +102,7 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
     }
     answers = _load_answers(session, describing.values())
     facts = []
-    for schedule in report_queries.load_schedules(session, running_initiatives):
+    for schedule in schedules.load_schedules(session, running_initiatives):
         initiative = schedule.initiative
         is_marked = initiative.case_id in marked_case_ids or not marked_ids.isdisjoint(initiative.application_ids)
         sections = (
@@ -110,8 +110,8 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
         )
         texts = initiatives.collect_texts(sections, _list_accepted_reports(schedule), last_day)
         reported = [schedule.until(last_day)]
-        reach = report_queries.describe_reach(reported, last_day.year, last_day)
-        unaccepted = report_queries.describe_unaccepted(reported, last_day.year)
+        reach = results.describe_reach(reported, last_day.year, last_day)
+        unaccepted = results.describe_unaccepted(reported, last_day.year)
         facts.append(
             initiatives.InitiativeFacts(
                 initiative.id,
@@ -164,7 +164,7 @@ def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, d
     return answers
 
 
-def _list_accepted_reports(schedule: report_queries.Schedule) -> Sequence[initiatives.AcceptedReport]:
+def _list_accepted_reports(schedule: schedules.Schedule) -> Sequence[initiatives.AcceptedReport]:
     return [
         initiatives.AcceptedReport(schedule.period(number).starts_on, schedule.period(number).ends_on, version.answers)
         for number, version in schedule.accepted.items()

@@ -13,10 +13,9 @@ from app.reporting.annual_report import forms, queries, routes
 from app.reporting.annual_report.domain import HAND_IN_AUDIT, WRITE_DOCUMENT, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
-from app.reporting.annual_report.routes import (
-    DOCUMENT_PATH,
+from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages
+from app.reporting.annual_report.routes.page_helpers import (
     get_document_or_404,
-    pages,
     redirect_unless_state,
     redirect_with_message,
 )
@@ -57,8 +56,8 @@ def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
     if request.method != "POST":
         question = f"Ta bort revisionsberättelsen från {report.auditor}?"
         consequence = "Den skickas och publiceras inte längre. Filen finns kvar i diariet."
-        return routes.render_confirmation(document, question, consequence, "Ta bort revisionsberättelsen")
-    routes.run_document_service(audits.remove_audit, document, file_id=file_id)
+        return page_helpers.render_confirmation(document, question, consequence, "Ta bort revisionsberättelsen")
+    page_helpers.run_document_service(audits.remove_audit, document, file_id=file_id)
     return redirect_with_message("Revisionsberättelsen är borttagen.", document)
 
 

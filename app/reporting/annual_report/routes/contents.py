@@ -9,11 +9,12 @@ from app.kernel.http import web
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.fields import peek
 from app.kernel.http.web import GET_POST, ViewResponse
-from app.reporting.annual_report import forms, queries, routes, services
+from app.reporting.annual_report import forms, queries, services
 from app.reporting.annual_report.domain import WRITE_DOCUMENT, initiatives, outline
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
-from app.reporting.annual_report.routes import DOCUMENT_PATH, get_draft_for_editing, pages, redirect_with_message
+from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages
+from app.reporting.annual_report.routes.page_helpers import get_draft_for_editing, redirect_with_message
 from app.reporting.annual_report.services import contents
 
 _PICTURE_PATH = f"{DOCUMENT_PATH}/bilder/<int:picture_id>"
@@ -65,10 +66,10 @@ def picture(year: int, name: str, picture_id: int) -> ViewResponse:
     row = content_queries.get_picture(document, picture_id)
     section_id, action = row.section_id, request.form.get("do")
     if action == "remove":
-        routes.run_document_service(contents.remove_picture, document, picture_id=picture_id)
+        page_helpers.run_document_service(contents.remove_picture, document, picture_id=picture_id)
         return _redirect_to_picture_owner("Bilden är borttagen.", document, section_id)
     if action == "up":
-        routes.run_document_service(contents.move_picture_up, document, picture_id=picture_id)
+        page_helpers.run_document_service(contents.move_picture_up, document, picture_id=picture_id)
         return _redirect_to_picture_owner("Bilden är flyttad.", document, section_id)
     form = forms.PictureForm(data={"alt_text": row.alt_text, "caption": row.caption})
     if form.run_on_submit(contents.update_picture_texts, document_id=document.id, picture_id=picture_id):
@@ -111,7 +112,7 @@ def order_annexes(year: int, name: str) -> ViewResponse:
     direction, _, key = request.form.get("do", "").partition(":")
     if not order and key in document.annexes:
         order = outline.move_in_order(document.annexes, key, -1 if direction == "up" else 1)
-    routes.run_document_service(contents.order_annexes, document, order=order)
+    page_helpers.run_document_service(contents.order_annexes, document, order=order)
     if web.wants_json():
         numbers = services.build_draft(db.session(), document).annex_numbers
         return jsonify(rows={key: {"number": numbers.get(key, "")} for key in order})

@@ -9,17 +9,12 @@ from app.kernel.http import web
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse
-from app.reporting.annual_report import forms, queries, routes, services
+from app.reporting.annual_report import forms, queries, services
 from app.reporting.annual_report.domain import WRITE_DOCUMENT, outline, progress
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents
-from app.reporting.annual_report.routes import (
-    DOCUMENT_PATH,
-    get_draft_for_editing,
-    pages,
-    redirect_with_message,
-    section_state,
-)
+from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages
+from app.reporting.annual_report.routes.page_helpers import get_draft_for_editing, redirect_with_message, section_state
 from app.reporting.annual_report.services import drafts
 
 _SECTION_PATH = f"{DOCUMENT_PATH}/avsnitt/<int:section_id>"
@@ -115,8 +110,10 @@ def remove_section(year: int, name: str, section_id: int) -> ViewResponse:
     heading = queries.get_section(document, section_id).heading
     if request.method != "POST":
         consequence = "Texten går att läsa under Händelser efteråt."
-        return routes.render_confirmation(document, f"Ta bort avsnittet ”{heading}”?", consequence, "Ta bort avsnittet")
-    routes.run_document_service(drafts.remove_section, document, section_id=section_id)
+        return page_helpers.render_confirmation(
+            document, f"Ta bort avsnittet ”{heading}”?", consequence, "Ta bort avsnittet"
+        )
+    page_helpers.run_document_service(drafts.remove_section, document, section_id=section_id)
     return redirect_with_message(f"Avsnittet ”{heading}” är borttaget.", document)
 
 
@@ -127,8 +124,8 @@ def discard(year: int, name: str) -> ViewResponse:
     document = get_draft_for_editing(year, name)
     if request.method != "POST":
         consequence = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
-        return routes.render_confirmation(document, "Ta bort utkastet?", consequence, "Ta bort utkastet")
-    routes.run_document_service(drafts.discard_draft, document)
+        return page_helpers.render_confirmation(document, "Ta bort utkastet?", consequence, "Ta bort utkastet")
+    page_helpers.run_document_service(drafts.discard_draft, document)
     return web.flash_and_redirect("Utkastet är borttaget.", "annual_report.index")
 
 
@@ -143,7 +140,7 @@ def order(year: int, name: str) -> ViewResponse:
         ids = [row.id for row in document.body_sections]
         moved_id = db.or_404(coerce_id(id_text) if coerce_id(id_text) in ids else None)
         new_order = outline.move_in_order(ids, moved_id, -1 if direction == "up" else 1)
-    routes.run_document_service(drafts.order_sections, document, order=new_order)
+    page_helpers.run_document_service(drafts.order_sections, document, order=new_order)
     if web.wants_json():
         numbers = services.build_draft(db.session(), document, annexes=False).numbers
         return jsonify(rows={section_id: {"number": numbers.get(section_id, "")} for section_id in new_order})
@@ -156,7 +153,7 @@ def order(year: int, name: str) -> ViewResponse:
 def period(year: int, name: str) -> ViewResponse:
     """Choose which part of the year a delårsrapport is about."""
     document, until = get_draft_for_editing(year, name), request.form.get("until", "")
-    routes.run_document_service(drafts.choose_period, document, until=until)
+    page_helpers.run_document_service(drafts.choose_period, document, until=until)
     return redirect_with_message("Perioden är ändrad. Kontrollera att texten stämmer med de nya siffrorna.", document)
 
 
@@ -165,7 +162,7 @@ def period(year: int, name: str) -> ViewResponse:
 def unit(year: int, name: str) -> ViewResponse:
     """Choose between kronor and tkr in the tables."""
     document, in_thousands = get_draft_for_editing(year, name), request.form.get("unit") == "tkr"
-    routes.run_document_service(drafts.choose_unit, document, in_thousands=in_thousands)
+    page_helpers.run_document_service(drafts.choose_unit, document, in_thousands=in_thousands)
     return redirect_with_message(f"Tabellerna visar nu belopp i {'tkr' if in_thousands else 'kronor'}.", document)
 
 

@@ -22,11 +22,10 @@ from app.reporting.annual_report.domain import SIGN_DOCUMENT, WRITE_DOCUMENT, Do
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.queries.signers import list_excusable_signers, list_paper_signers
-from app.reporting.annual_report.routes import (
-    DOCUMENT_PATH,
+from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages
+from app.reporting.annual_report.routes.page_helpers import (
     build_flaw_rows,
     get_document_or_404,
-    pages,
     redirect_unless_state,
     redirect_with_message,
 )
@@ -77,7 +76,7 @@ def reopen(year: int, name: str) -> ViewResponse:
     document = _get_document_in_state(year, name, DocumentState.PROPOSED)
     if request.method != "POST":
         return render_template("reporting/annual_report/reopen.html", document=document)
-    routes.run_document_service(adoption.reopen_document, document)
+    page_helpers.run_document_service(adoption.reopen_document, document)
     return redirect_with_message("Dokumentet är upplåst och följer dagens siffror igen.", document)
 
 
@@ -180,7 +179,7 @@ def excuse(year: int, name: str) -> ViewResponse:
 def finish(year: int, name: str) -> ViewResponse:
     """Finalize an årsredovisning that awaits nobody since a seat was corrected."""
     document = get_document_or_404(year, name, WRITE_DOCUMENT)
-    routes.run_document_service(signatures.finish_signing, document)
+    page_helpers.run_document_service(signatures.finish_signing, document)
     return _redirect_after_signing(document, "Underskrifterna är kontrollerade.")
 
 
@@ -189,7 +188,7 @@ def finish(year: int, name: str) -> ViewResponse:
 def take_back(year: int, name: str, signature_id: int) -> ViewResponse:
     """Remove a paper signature or an excuse that the office recorded."""
     document = get_document_or_404(year, name, WRITE_DOCUMENT)
-    routes.run_document_service(signatures.remove_recorded_signature, document, signature_id=signature_id)
+    page_helpers.run_document_service(signatures.remove_recorded_signature, document, signature_id=signature_id)
     return redirect_with_message("Anteckningen är borttagen, och underskriften väntas igen.", document)
 
 
@@ -315,7 +314,7 @@ def publish(year: int, name: str) -> ViewResponse:
         if not (is_answer and form.run_on_submit(dispatch.set_published, **service_args)):
             return form.render("reporting/annual_report/publish.html", document=document, findings=findings)
     else:
-        routes.run_document_service(dispatch.set_published, document, public=make_public)
+        page_helpers.run_document_service(dispatch.set_published, document, public=make_public)
     if make_public and not all(report.published_on for report in document.audits):
         message = "Dokumentet är publicerat. En revisionsberättelse behöver granskas först."
         return redirect_with_message(message, document, _anchor="revision")

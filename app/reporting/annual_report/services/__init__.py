@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files.services import store, validate_upload
 from app.finance.statements.domain import MissingInput, Statements, checks, earlier_form, thousands

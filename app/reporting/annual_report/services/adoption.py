@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import AgendaMatter, MatterPaper
+from app.association.register.domain.matters import AgendaMatter, MatterPaper
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.register.services import cases as register_cases
 from app.association.reminders.services import queue_reminder_email

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.services.association import get_association_name
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.screening import services as screening
 from app.documents.screening.queries import list_unapproved_findings

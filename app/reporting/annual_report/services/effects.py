@@ -5,7 +5,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries.settings import get_charter
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.reminders.services import queue_reminder_email
 from app.finance.budget.services import effects as budget_effects
 from app.kernel.core.actor import Actor

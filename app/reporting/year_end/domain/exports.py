@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from fractions import Fraction
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.finance.books.domain.lines import OTHER_COST, STATE, StatementSection
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
 from app.finance.budget.domain.plan import is_contribution

@@ -18,7 +18,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind

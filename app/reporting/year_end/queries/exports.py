@@ -17,7 +17,7 @@ from app.finance.budget import queries as budget
 from app.finance.ledger.domain.outlook import Outlook
 from app.finance.ledger.queries import read_outlook
 from app.finance.statements import queries as statements
-from app.funding.applications.domain import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
+from app.funding.applications.domain.states import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application
 from app.funding.initiatives.domain import InitiativeState, OwnAnswers
 from app.funding.initiatives.models import Initiative
@@ -25,7 +25,8 @@ from app.funding.initiatives.queries import map_first_answers
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity
 from app.funding.ledger.queries import build_initiative_activity
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import results
+from app.funding.reports.queries.schedules import list_schedules
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
@@ -139,8 +140,8 @@ def _build_initiative_values(
     )
     is_booked = Initiative.id.in_([row.initiative_id for row in booked if row.initiative_id])
     is_booked_own = Initiative.activity_id.in_([row.project_id for row in booked if row.project_id])
-    schedules = reports.list_schedules(session, is_running | is_booked | is_booked_own)
-    reported = reports.load_situation(session, schedules, year=year, today=clock.today(), least=0)
+    schedules = list_schedules(session, is_running | is_booked | is_booked_own)
+    reported = results.load_situation(session, schedules, year=year, today=clock.today(), least=0)
     exported = [schedule.initiative for schedule in schedules if schedule.initiative.is_described]
     ids = [initiative.application_id for initiative in exported if not initiative.is_own]
     answers = map_first_answers(session, exported)
@@ -195,7 +196,7 @@ def _build_description_facts(initiative: Initiative, answers: Mapping[str, Any],
     } | {key: Fact(answer, source) for key, answer in from_application.items() if answer is not None}
 
 
-def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:
+def _build_participant_facts(reported: results.Situation, initiative: Initiative) -> Facts:
     """Return an initiative's reported counts, volume included; empty without a report."""
     initiative_year = next((row for row in reported.initiative_years if row.initiative is initiative), None)
     if initiative_year is None or initiative_year.latest is None:

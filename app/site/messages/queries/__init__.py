@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.register.domain import CaseState
+from app.association.register.domain.records import CaseState
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.funding.applications.models import Application

@@ -4,7 +4,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.decisions.matters.queries.recusals import map_related_cases
-from app.funding.applications.domain import OpinionState
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Application, Opinion, Preparation
 
 

@@ -14,12 +14,12 @@ from app.association.register.services.hooks import list_recusal_hints
 from app.decisions.matters.queries.recusals import list_recusals
 from app.funding.applications import notifications
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.queries.calls import get_call
 from app.funding.calls.queries import list_call_applications
 from app.funding.initiatives import queries as initiatives
 from app.funding.preparation import queries as preparation
-from app.funding.reports.queries import list_initiative_recipients
+from app.funding.reports.queries.access import list_initiative_recipients
 from app.kernel.core import clock
 from app.meetings.agenda import queries as agenda
 from app.meetings.agenda.queries.meeting.meetings import find_meeting_of_case

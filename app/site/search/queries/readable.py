@@ -29,7 +29,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session, aliased
 from app.association.accounts.domain import SEE_PEOPLE
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
-from app.association.register.domain import READ_REGISTER
+from app.association.register.domain.permissions import READ_REGISTER
 from app.association.register.models import Record, RecordFile
 from app.decisions.delegated.domain import READ_DELEGATED
 from app.decisions.governing.domain import READ_GOVERNING
@@ -50,11 +50,11 @@ from app.funding.initiatives.domain import READ_INITIATIVE, InitiativeAccess
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.models import PaymentRequest
-from app.funding.reports import queries as reports
 from app.funding.reports.models import ProgressReport
+from app.funding.reports.queries import access
 from app.kernel.core.actor import Actor, Permission
 from app.kernel.database import secrecy
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries.annexes.annex_withdrawal import is_withdrawn
@@ -269,7 +269,7 @@ def _map_readable_reports_and_requests(actor: Actor) -> dict[Kind, Ids]:
     return {
         kind: _hoist(select(key).join(Initiative).where(may_read, or_(may_open_marked, not_(is_confidential))))
         for kind, key, is_confidential in (
-            (Kind.REPORT, ProgressReport.id, reports.build_confidential_filter()),
+            (Kind.REPORT, ProgressReport.id, access.build_confidential_filter()),
             (Kind.REQUISITION, PaymentRequest.id, payments.build_confidential_filter()),
         )
     }

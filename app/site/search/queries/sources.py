@@ -8,7 +8,7 @@ from sqlalchemy import Select, func, literal_column, select
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import format_genitive
+from app.association.organisation.domain.bodies import format_genitive
 from app.association.organisation.models import Body
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.models import Case, Record

@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text.search_keys import MAX_TOKEN_LENGTH, WordToken, tokenize
-from app.site.search import queries
 from app.site.search.domain import Kind, join_divided_words, tokenize_query
 from app.site.search.models import SearchEntry, SearchFileWord, SearchTerm, SearchWord
+from app.site.search.queries import results
 from app.site.search.queries.readable import build_readable_condition, list_body_ids
 from app.site.search.queries.terms import build_parameter, select_keys
 
@@ -22,18 +22,18 @@ _MAX_TRIED = 3  # near words, and hits on each
 
 def suggest_query(session: Session, actor: Actor | None, text: str) -> str | None:
     """Respell the words that find nothing; None unless that gives the actor hits. Call it for a search without any."""
-    words = list(tokenize_query(text))[: queries.MAX_WORDS]
+    words = list(tokenize_query(text))[: results.MAX_WORDS]
     suggestion = text
     for word in reversed(words):
         typed = word.keys[0]
         if not typed.isalpha() or len(typed) < _MIN_LENGTH:
             continue
-        if len(words) > 1 and queries.has_hits(session, actor, [word._replace(phrase="")]):
+        if len(words) > 1 and results.has_hits(session, actor, [word._replace(phrase="")]):
             continue
         if nearest := _find_nearest(session, actor, typed):
             spelling = nearest.capitalize() if text[word.start].isupper() else nearest
             suggestion = f"{suggestion[: word.start]}{spelling}{suggestion[word.end :]}"
-    if suggestion != text and queries.has_hits(session, actor, queries.parse_query(session, suggestion)):
+    if suggestion != text and results.has_hits(session, actor, results.parse_query(session, suggestion)):
         return suggestion
     return None
 
@@ -61,7 +61,7 @@ def _find_spelling(session: Session, actor: Actor | None, term: str) -> str | No
     """Return a term as its hits spell it. The index also has stems such as "medl", which are no words."""
     words = [WordToken(0, len(term), (term,))]
     inflected = None
-    for _, document in queries.search_index(session, actor, words, page_size=_MAX_TRIED).hits:
+    for _, document in results.search_index(session, actor, words, page_size=_MAX_TRIED).hits:
         text = join_divided_words(f"{document.heading}\n{document.name}\n{document.note}\n{document.text}")
         for token in tokenize(text):
             if term == token.keys[0]:
@@ -91,7 +91,7 @@ def _filter_readable(session: Session, actor: Actor | None, terms: Collection[st
         .join_from(uses, SearchEntry, SearchEntry.id == uses.c.entry_id)
         .where(build_readable_condition(actor, list_body_ids(session), clock.today()))
     ).all()
-    masked_calls = queries.mask_calls(session, actor, {row.call_id for row in rows if row.call_id})
+    masked_calls = results.mask_calls(session, actor, {row.call_id for row in rows if row.call_id})
     words_by_call = {
         call.id: {key for token in tokenize(f"{call.heading}\n{call.text}") for key in token.keys}
         for call in masked_calls.values()

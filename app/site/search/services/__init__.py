@@ -17,10 +17,9 @@ from app.kernel.database import db, write_lock
 from app.kernel.database.db import Base
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text import search_keys
-from app.site.search import queries
 from app.site.search.domain import Kind, SearchDocument, Weight
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
-from app.site.search.queries import sources
+from app.site.search.queries import results, sources
 from app.site.search.services import terms
 
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
@@ -164,7 +163,7 @@ def postpone_paragraph(session: Session, paragraph_id: int) -> None:
 def refresh_stale() -> None:
     """Index what is marked as stale. One at a time, so that no two locks are held at once."""
     with db.new_session(read_only=True) as session:
-        stale = queries.list_stale(session)
+        stale = results.list_stale(session)
     for kind, subject_id in stale:
         with db.new_transaction() as session:
             reindex(session, kind, [subject_id])

@@ -10,7 +10,7 @@ from app.association.outgoing.queries import list_receipts
 from app.association.register.models import Record
 from app.documents.files import services as files
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.queries import get_submission
 from app.funding.applying.services.completions import request_completion, withdraw_request
 from app.kernel.core import clock as time

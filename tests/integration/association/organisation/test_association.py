@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
-from app.association.organisation.domain import BodyKind, PartyType
+from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.services import members as member_services
 from app.kernel.core.actor import Actor, Role

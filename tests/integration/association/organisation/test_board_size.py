@@ -6,8 +6,8 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation.domain import PartyType
 from app.association.organisation.domain.board_size import BoardSize
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

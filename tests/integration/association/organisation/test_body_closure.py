@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services.body_closure import save_body

@@ -13,13 +13,14 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import departures, duties
 from app.association.organisation.services.offices import give_office
 from app.association.register.services import cases as register_cases
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.queries import list_collaborators
 from app.funding.approvers.models import ApproverConfirmation
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import InviteePart
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.models import ItemAuthor
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.queries.summons.guests import find_convener

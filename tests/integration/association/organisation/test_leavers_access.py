@@ -6,7 +6,7 @@ import pytest
 
 from app.association.organisation.domain.departures import Outcome
 from app.funding.applications import notifications
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.services import ensure_applicant_seat
 from app.funding.initiatives import queries as initiatives
 from app.meetings.agenda.models import ItemAuthor

@@ -6,7 +6,8 @@ from datetime import date
 import pytest
 
 from app.association.organisation import queries
-from app.association.organisation.domain import Charter, PartyType
+from app.association.organisation.domain.bodies import PartyType
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.domain.seats import list_shortcomings
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services import members as member_services

@@ -6,7 +6,7 @@ import pytest
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services import terms
 from app.kernel.core.actor import Role

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
-from app.association.organisation.routes import list_association_tasks
+from app.association.organisation.routes.tasks import list_association_tasks
 from app.association.organisation.services import seats as seat_services
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock as now

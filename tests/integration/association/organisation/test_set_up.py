@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import User
 from app.association.accounts.services import PersonFacts
 from app.association.organisation import queries
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.models import Association, MemberOrganisation
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries
-from app.association.organisation.domain import SETTING_NAMES, Charter
+from app.association.organisation.domain.charter import SETTING_NAMES, Charter
 from app.association.organisation.domain.settings import BY_HEADING
 from app.association.organisation.models import Setting
 from app.association.organisation.queries import settings as settings_queries

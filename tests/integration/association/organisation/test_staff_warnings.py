@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select, update
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.models import MemberOrganisation, Seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.departures import Choices, record_departure

@@ -5,11 +5,11 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record
 from app.association.register.services.marks import mark_case
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.meetings.agenda.queries.summons.sent_papers import find_sent_papers
 from app.meetings.agenda.services.summons import resend_summons
 from tests.factories import board, meetings, people

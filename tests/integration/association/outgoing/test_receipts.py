@@ -6,7 +6,7 @@ from app.association.outgoing.domain import WITHHELD_SENTENCE
 from app.association.outgoing.queries import list_receipts, list_telling_receipts
 from app.kernel.mail.outbox import mark_refused, mark_sent
 from app.kernel.mail.statuses import UNCERTAIN_NOTE
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
 from tests.factories import meetings
 from tests.integration.kernel.mail.test_outbox import queue_email

@@ -22,7 +22,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.storage import StorageUnavailableError, get_storage, path_for
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries.summons.replies import get_reply
 from app.meetings.agenda.services.items import agenda
 from tests.factories import meetings as make

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.domain.records import Confidentiality, RecordDirection
 from app.association.register.services import cases, marks, records
 from app.kernel.core import clock
 from tests.factories import cycle

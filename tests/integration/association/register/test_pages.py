@@ -6,12 +6,12 @@ from io import BytesIO
 import pytest
 
 from app.association.register import queries
-from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.domain.records import Confidentiality, RecordDirection
 from app.association.register.models import Case
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.actor import Role
 from tests.factories import applications, meetings, people
 from tests.unit.documents.files.files import OLE, PDF

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.association.register import queries
-from app.association.register.domain import CaseState, RecordDirection
+from app.association.register.domain.records import CaseState, RecordDirection
 from app.association.register.queries import CaseFilter
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records

@@ -6,13 +6,13 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register import queries
-from app.association.register.domain import Confidentiality, RecordFacts
+from app.association.register.domain.records import Confidentiality, RecordFacts
 from app.association.register.models import CaseLink, Record
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import record_moves
 from app.association.register.services import records as register_records
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, audit_log, db
 from app.records.erasure import services as erasure

@@ -7,11 +7,17 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.models import Setting
 from app.association.organisation.services.association import change_settings
 from app.association.register import queries
-from app.association.register.domain import CaseState, Confidentiality, EarlierCase, RecordDirection, RecordFacts
+from app.association.register.domain.records import (
+    CaseState,
+    Confidentiality,
+    EarlierCase,
+    RecordDirection,
+    RecordFacts,
+)
 from app.association.register.models import Case, Record
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks

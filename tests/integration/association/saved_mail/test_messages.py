@@ -7,7 +7,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation.queries import get_association
-from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
+from app.association.register.domain.records import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.models import Case, Record
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
@@ -16,7 +16,7 @@ from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.documents.screening.queries import list_upload_findings
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.errors import DomainError
 from app.kernel.text import emails
 from app.meetings.agenda.models import Annex

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.association.inbox.services import erase_message, screening_job
 from app.association.organisation.queries import get_association
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks

@@ -36,7 +36,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.mail import outbox as mail
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.models import Paragraph
 from app.meetings.signing.models import AttestedDocument
 from app.records.record_requests.services.answers import list_findings

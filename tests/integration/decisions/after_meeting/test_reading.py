@@ -1,7 +1,7 @@
 """Reading the documents before the press, and what is said after it."""
 
 from app.decisions.circulation.services import find_signed_minutes
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.models import DecisionLetter
 from tests.factories import cycle
 from tests.integration.decisions.after_meeting import test_press

@@ -19,7 +19,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.domain.terms import Outcome

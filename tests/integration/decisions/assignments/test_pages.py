@@ -6,7 +6,7 @@ from io import BytesIO
 import docx
 import pytest
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.decisions.assignments import queries
 from app.documents.files.domain import DOCX

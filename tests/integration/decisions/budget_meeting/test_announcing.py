@@ -6,8 +6,8 @@ import pytest
 
 from app.decisions.budget_meeting import queries, services
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.meeting import change_notices, planning

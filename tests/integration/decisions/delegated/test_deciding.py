@@ -12,8 +12,7 @@ from app.decisions.delegated.domain import DecisionKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
 from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import MinutesVersion, Paragraph

@@ -7,7 +7,7 @@ import docx
 import pytest
 from sqlalchemy import select
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import cases, marks
 from app.decisions.delegated import queries
 from app.documents.secret_text.queries import load_check

@@ -20,13 +20,13 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import documents as agenda_documents
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries.summons.deliveries import load_convened
 from app.meetings.agenda.queries.summons.personal_links import compute_link_expiry
 from app.meetings.agenda.services.items import agenda, vacant_offices
 from app.meetings.agenda.services.summons import send_summons
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.services.attendance import presence_changes
 from app.meetings.minutes.services.attendance.roster import list_seat_changes
@@ -200,9 +200,9 @@ def test_a_correction_of_the_name_is_offered_anew(db_session, world, browser):
     number = get_election(db_session, meeting).number
     request = CorrectionRequest(MIA, "Mats Lundvall", "Fel namn")
     arguments = {"actor": cycle.office(world), "meeting": meeting, "number": number, "request": request}
-    sha256 = corrections.prepare_correction(db_session, **arguments).sha256
+    sha256 = drafts.prepare_correction(db_session, **arguments).sha256
     proof = build_signing_credentials(db_session, world.director, PASSWORD)
-    corrections.sign_correction(db_session, sha256=sha256, credentials=proof, **arguments)
+    signatures.sign_correction(db_session, sha256=sha256, credentials=proof, **arguments)
     countersign_correction(db_session, world, meeting, number, sha256)
 
     path, form = open_confirmation(browser)
@@ -304,9 +304,9 @@ def test_an_election_is_not_entered_during_its_correction_or_as_it_read_before(d
     number = get_election(db_session, meeting).number
     request = CorrectionRequest(MIA, "Mats Lundvall", "Fel namn")
     arguments = {"actor": actor, "meeting": meeting, "number": number, "request": request}
-    sha256 = corrections.prepare_correction(db_session, **arguments).sha256
+    sha256 = drafts.prepare_correction(db_session, **arguments).sha256
     proof = build_signing_credentials(db_session, world.director, PASSWORD)
-    corrections.sign_correction(db_session, sha256=sha256, credentials=proof, **arguments)
+    signatures.sign_correction(db_session, sha256=sha256, credentials=proof, **arguments)
 
     with pytest.raises(DomainError, match=r"elections\.being_corrected"):
         services.enter_election(db_session, actor=actor, **as_read)

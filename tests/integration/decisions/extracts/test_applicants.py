@@ -7,7 +7,7 @@ import pytest
 from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.extracts.services import Choice
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.meetings.minutes.services.lifecycle import open_and_close
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.paragraphs import paragraph_edits

@@ -3,7 +3,7 @@
 import pytest
 from sqlalchemy import select
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.decisions.extracts import queries
 from app.decisions.extracts.models import Dispatch

@@ -8,7 +8,7 @@ from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.organisation.models import MemberOrganisation
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import Record
 from app.decisions.extracts import queries, services
 from app.decisions.extracts.domain import DeliveryMethod, DeliveryState, derive_state

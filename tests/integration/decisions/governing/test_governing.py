@@ -22,13 +22,13 @@ from app.decisions.own_duties.models import OwnDuty
 from app.decisions.own_duties.queries import list_active
 from app.decisions.own_duties.services import DutyFacts, add_duty, set_ended
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, WithdrawnAnnex
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.summons import send_summons
 from app.meetings.corrections.domain import CorrectionRequest
-from app.meetings.corrections.services import prepare_correction
+from app.meetings.corrections.services.drafts import prepare_correction
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.decision import outcomes

@@ -5,16 +5,16 @@ An action that the product refuses is rolled back, and leaves the model as it wa
 
 from collections import Counter
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.services import find_matter
 from app.finance.budget import queries as budget_queries
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries as payments
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import get_full_amounts
+from app.funding.rulings.domain.ruling import get_full_amounts
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError

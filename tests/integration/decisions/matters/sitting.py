@@ -3,7 +3,7 @@
 from datetime import time
 
 from app.decisions.matters.services.invariants import list_violations
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
 from app.meetings.minutes.domain.terms import Severity

@@ -5,21 +5,21 @@ from unittest import mock
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.queries import list_applied, list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit, late_rulings, missing_rulings
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.services import completions, submissions
 from app.funding.preparation import queries as preparation
 from app.funding.preparation.services.opinions import rounds
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes.domain.terms import Outcome, Severity
 from app.meetings.minutes.services.decision import decision_clauses, outcomes, quick_outcomes, rulings

@@ -7,15 +7,15 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation.services.board_size import confirm_board_seats
-from app.association.register.domain import AgendaMatter
+from app.association.register.domain.matters import AgendaMatter
 from app.association.register.domain.rulings import Verdict
 from app.decisions.assignments.services import give_commission
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.matters.queries import list_signed
 from app.decisions.matters.services import audit, find_matter, invariants, late_rulings, lifecycle
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE, Ending, outcome_clause

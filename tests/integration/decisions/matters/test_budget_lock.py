@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.domain import SENTENCES
 from app.finance.budget import queries as budgets

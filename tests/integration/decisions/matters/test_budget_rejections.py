@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import AgendaMatter
+from app.association.register.domain.matters import AgendaMatter
 from app.decisions.matters.services.audit import list_findings
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting

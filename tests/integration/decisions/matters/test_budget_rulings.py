@@ -10,7 +10,7 @@ import pytest
 from docx import Document
 from sqlalchemy import select
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.register.domain.rulings import MatterStage, Verdict
 from app.decisions.matters.queries import list_applied
 from app.decisions.matters.services import find_matter, lifecycle

@@ -14,17 +14,17 @@ from app.decisions.matters.services.audit import list_findings
 from app.decisions.matters.services.signed_paragraphs import check_correction
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.services import outside
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.rulings.queries import frame as frames
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.corrections.models import Correction
-from app.meetings.corrections.services import list_correctable_verdicts
+from app.meetings.corrections.services.drafts import list_correctable_verdicts
 from app.meetings.minutes.models import Paragraph
 from app.site.public import queries as public
 from tests.factories import board, cycle

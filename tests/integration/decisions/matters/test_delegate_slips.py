@@ -12,7 +12,7 @@ from app.decisions.matters.queries.appeals import list_awaiting_remedy, list_dec
 from app.decisions.matters.services import appeals
 from app.decisions.matters.services.audit import list_findings
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives.services import import_initiative
 from app.funding.ledger.domain import Measure

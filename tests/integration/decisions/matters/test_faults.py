@@ -7,10 +7,10 @@ import pytest
 
 from app.decisions.assignments import queries as assignments
 from app.funding.agreements import services as agreements
-from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries import drafts
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.payments import queries as payments
@@ -18,7 +18,7 @@ from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requests
 from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items.agenda import add_item, edit_item, remove_item
 from app.meetings.minutes import exchange
 from app.meetings.minutes.domain.decision.decision import compute_decision

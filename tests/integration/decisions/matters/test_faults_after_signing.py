@@ -5,21 +5,21 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.decisions.matters import queries as matters
 from app.decisions.matters.services import late_rulings
 from app.decisions.matters.services.audit import list_findings
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.rulings import queries
 from app.funding.rulings.services import letters
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries.items.agenda import list_removal_entries
 from app.meetings.agenda.services.items import agenda
 from tests.factories import board, cycle, earlier_release

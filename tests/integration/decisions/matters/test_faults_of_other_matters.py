@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.authority import OutsideDecision
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import Verdict
 from app.decisions.assignments import queries as assignments
 from app.decisions.assignments import services as assigning

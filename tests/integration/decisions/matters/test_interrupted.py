@@ -3,7 +3,7 @@
 from datetime import time, timedelta
 
 from app.decisions.matters.services.audit import list_findings
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.rulings.queries import find_treatment_day
 from app.funding.rulings.queries.agenda import list_placements
 from app.funding.rulings.queries.extracts import list_decision_letters

@@ -8,7 +8,7 @@ from sqlalchemy import update
 from app.documents.files import services as files
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
-from app.funding.applications.domain import ApplicationOutcome
+from app.funding.applications.domain.states import ApplicationOutcome
 from app.funding.casework.services import amendments
 from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
 from app.meetings.minutes.domain.room.chair_script import build_chair_prompt

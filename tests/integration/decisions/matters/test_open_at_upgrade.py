@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.rulings import queries as rulings
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.decision.decision_clauses import write_clauses

@@ -9,7 +9,7 @@ from app.decisions.matters.queries import list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.routes import list_tasks
 from app.decisions.matters.services import audit, late_rulings, missing_rulings
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import build_letter_context
 from app.kernel.core.errors import DomainError

@@ -5,9 +5,10 @@ from datetime import date, timedelta
 import pytest
 
 from app.association.organisation.models import Setting
-from app.decisions.notice_board import domain, queries, services
+from app.decisions.notice_board import domain, queries
 from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.routes.public import get_window
+from app.decisions.notice_board.services import postings, take_down
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core import clock_jumps
 from app.kernel.core.todo import tasks
@@ -15,7 +16,7 @@ from app.kernel.database import audit_log
 from app.kernel.jobs import worker
 from app.kernel.mail.outbox import messages_about
 from app.kernel.mail.transport import FolderMailer
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.factories import cycle
 
 pytestmark = pytest.mark.thorough(reason="it needs a gap in a notice's display, which is rare")
@@ -147,12 +148,12 @@ def test_rule_k20_answering_not_shown_reposts_the_notice(db_session, world, post
 def test_rule_k20_gap_tolerance_is_a_setting(db_session, world, posted, clock):
     clock.stop("2016-11-23T09:00")
     notice = get_latest_posting(db_session, posted)
-    assert services.map_unanswered_gaps(db_session, [notice])
+    assert take_down.map_unanswered_gaps(db_session, [notice])
 
     now = kernel_clock.now()
     db_session.add(Setting(name="board_shown_tolerance_hours", value=48, changed_at=now))
     db_session.flush()
-    assert not services.map_unanswered_gaps(db_session, [notice])
+    assert not take_down.map_unanswered_gaps(db_session, [notice])
 
 
 def test_nothing_is_asked_or_taken_down_while_the_clock_has_just_jumped(
@@ -183,16 +184,16 @@ def test_rule_k20_notice_auto_marked_broken_by_release_1_is_asked_about(
     db_session.commit()
     clock.stop("2016-11-24T09:00")
     assert "inte har visats" not in client.get("/anslagstavla").words
-    assert services.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)])
+    assert take_down.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)])
 
-    services.resolve_display_gaps(
+    take_down.resolve_display_gaps(
         db_session, actor=cycle.office(world), meeting_id=posted.id, posting_id=marked.id, was_displayed=shown
     )
     db_session.commit()
 
     (notice,) = queries.list_public_notices(db_session, kernel_clock.today())
     assert notice.posted_on == (date(2016, 11, 21) if shown else date(2016, 11, 24))
-    assert services.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)]) == {}
+    assert take_down.map_unanswered_gaps(db_session, [get_latest_posting(db_session, posted)]) == {}
     assert len(queries.list_meeting_postings(db_session, posted.id)) == (1 if shown else 2)
 
 
@@ -259,15 +260,15 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(db_s
         return row.period.last_day
 
     clock.stop("2016-11-22T12:00")
-    services.register_postings(db_session, **arguments, board_ids=[physical.id], posted_on=date(2016, 11, 22))
+    postings.register_postings(db_session, **arguments, board_ids=[physical.id], posted_on=date(2016, 11, 22))
     assert get_last_day() == date(2016, 12, 12)
     clock.stop("2016-12-13T12:00")
     assert get_last_day() == date(2016, 12, 13)
 
     clock.stop("2016-12-14T12:00")
-    services.mark_broken(db_session, **arguments, posting_id=digital.id)
+    postings.mark_broken(db_session, **arguments, posting_id=digital.id)
     assert get_last_day() is None
-    services.repost_notice(db_session, **arguments, posting_id=digital.id, posted_on=date(2016, 12, 14))
+    postings.repost_notice(db_session, **arguments, posting_id=digital.id, posted_on=date(2016, 12, 14))
     assert get_last_day() == date(2017, 1, 4)
     clock.stop("2017-02-01T12:00")
     assert get_last_day() == date(2017, 1, 4)

@@ -5,9 +5,9 @@ from datetime import date, timedelta
 from sqlalchemy import insert, select, update
 
 from app.association.register.models import Record
-from app.decisions.notice_board import queries, services
+from app.decisions.notice_board import queries
 from app.decisions.notice_board.models import BoardWatch, Posting
-from app.decisions.notice_board.services import proofs
+from app.decisions.notice_board.services import proofs, take_down
 from tests.factories import cycle
 from tests.integration.decisions.notice_board.test_posting_kept import is_rejected_by_database
 
@@ -30,7 +30,7 @@ def test_rule_k20_a_notice_comes_down_with_its_record_and_no_second_proof(db_ses
     add_watch_span(db_session, clock.stop("2016-12-01T05:20"), clock.stop("2016-12-12T23:59"), 240)
     clock.stop(DOWN)
 
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
 
     posting = get_digital_posting(db_session, meeting)
     assert (posting.broken_at, posting.down_on) == (None, date(2016, 12, 13))
@@ -53,7 +53,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown(db_session
 
     add_watch_span(db_session, clock.stop("2016-11-22T13:01"), clock.stop("2016-12-12T23:50"))
     clock.stop(DOWN)
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     db_session.flush()
 
     assert "Visad 22 dagar av 22" in as_user(world.auditor).get(f"{DAY}/efter").words
@@ -89,7 +89,7 @@ def test_rule_k20_set_once_columns_of_a_notice_cannot_be_changed(db_session, wor
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     add_watch_span(db_session, cycle.AFTERNOON, clock.stop("2016-12-12T23:59"))
     clock.stop(DOWN)
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     posting = get_digital_posting(db_session, meeting)
     services_broken = update(Posting).values(broken_at=clock.move(hours=1))
     assert not is_rejected_by_database(db_session, services_broken)

@@ -5,7 +5,8 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from app.decisions.notice_board import queries, services
+from app.decisions.notice_board import queries
+from app.decisions.notice_board.services import postings
 from tests.factories import cycle
 
 ATOM = "{http://www.w3.org/2005/Atom}"
@@ -66,7 +67,7 @@ def test_an_entry_keeps_its_id_and_says_when_it_was_last_changed(db_session, wor
     (before,) = fetch_feed(client).findall(f"{ATOM}entry")
     (posting,) = queries.list_meeting_postings(db_session, meeting.id)
     now = clock.move(hours=5)
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
     (after,) = fetch_feed(client).findall(f"{ATOM}entry")
 

@@ -4,11 +4,12 @@ from datetime import date
 
 import pytest
 
-from app.decisions.notice_board import queries, services
+from app.decisions.notice_board import queries
+from app.decisions.notice_board.services import postings, take_down
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.kernel.core.todo import tasks
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, immediately
 
@@ -48,10 +49,10 @@ def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(db_session,
 
     assert meeting.state is MeetingState.POSTED
     assert len(queries.list_postings_about(db_session, meeting.id)) == 1
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     (paragraph_posting,) = queries.list_postings_about(db_session, meeting.id, paragraph_id)
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T00:00"))
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
 
     db_session.flush()
     db_session.expire_all()
@@ -60,7 +61,7 @@ def test_rule_imm_only_the_whole_minutes_notice_advances_the_meeting(db_session,
     assert meeting.state is MeetingState.POSTED
     cycle.record_board_watch(db_session, clock.stop("2016-12-15T00:00"), clock.move(days=-2))
     clock.move(days=2)
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.FINAL
 
 
@@ -89,7 +90,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     assert text not in map_task_deadlines()
     assert queries.list_missing_boards(db_session, meeting.id, paragraph_id) == []
     with pytest.raises(DomainError) as twice:
-        services.register_postings(
+        postings.register_postings(
             db_session,
             actor=None,
             meeting_id=meeting.id,

@@ -7,11 +7,14 @@ from sqlalchemy import delete, select
 
 from app.association.register.models import Record
 from app.association.reminders.services import send_due_reminders
-from app.decisions.notice_board import queries, routes, services
+from app.decisions.notice_board import queries
 from app.decisions.notice_board.models import NotifiedDay
+from app.decisions.notice_board.routes import panels_and_tasks
+from app.decisions.notice_board.services import take_down, verification
 from app.decisions.notice_board.services.last_day import iter_early_notices, notify_all_registrars
+from app.decisions.notice_board.services.postings import mark_broken, repost_notice
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.factories import cycle
 from tests.factories.people import create_member_boards
 from tests.integration.after_the_meeting import world
@@ -43,14 +46,14 @@ def post_on(db_session, meeting, boards, clock):
 def run_worker(db_session, clock):
     def run(day):
         cycle.record_board_watch(db_session, clock.stop(f"{day}T10:00"))
-        services.take_down_due_notices(db_session)
+        take_down.take_down_due_notices(db_session)
         notify_all_registrars(db_session)
 
     return run
 
 
 def confirm(session, meeting, posting):
-    services.confirm_stayed_up(session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    take_down.confirm_stayed_up(session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
 
 def list_new_days(outbox):
@@ -80,7 +83,7 @@ def test_rule_k20_no_notice_comes_down_before_the_common_last_day(db_session, me
     assert ["till och med den 14 december 2016" in mail.body for mail in list_posting_requests(outbox)] == [True] * 3
     assert list(iter_early_notices(db_session)) == []
     assert queries.list_waiting_boards(db_session, date(2016, 12, 15)) == []
-    assert services.verify_postings(db_session)[0].findings == ()
+    assert verification.verify_postings(db_session)[0].findings == ()
 
 
 @pytest.mark.parametrize(("last", "expected"), [(21, []), (25, ["till och med den 16 december 2016"] * 3)])
@@ -110,8 +113,8 @@ def test_all_stay_up_while_a_member_has_not_posted(db_session, meeting, boards, 
 def test_a_reposted_notice_prolongs_the_others(db_session, meeting, post_on, clock, outbox):
     broken = {"actor": None, "meeting_id": meeting.id, "posting_id": post_on(21, 21, 21)[0].id}
     clock.stop("2016-11-30T10:00")
-    services.mark_broken(db_session, **broken)
-    services.repost_notice(db_session, **broken, posted_on=date(2016, 11, 30))
+    mark_broken(db_session, **broken)
+    repost_notice(db_session, **broken, posted_on=date(2016, 11, 30))
 
     assert list_new_days(outbox) == ["till och med den 21 december 2016"] * 3
     assert len(queries.list_public_notices(db_session, date(2016, 12, 21))) == 1
@@ -130,7 +133,7 @@ def list_due_days(app, db_session, world, clock):
         clock.stop(f"{day}T10:00")
         db_session.commit()
         with app.test_request_context():
-            return [task.due for task in routes.list_notice_tasks(db_session, cycle.office(world), day)]
+            return [task.due for task in panels_and_tasks.list_notice_tasks(db_session, cycle.office(world), day)]
 
     return list_on
 

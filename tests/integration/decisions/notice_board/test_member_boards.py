@@ -5,14 +5,16 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services import association as association_services
 from app.association.organisation.services import members as member_services
 from app.association.organisation.services import notice_boards as notice_board_services
-from app.decisions.notice_board import domain, queries, routes, services
+from app.decisions.notice_board import domain, queries
+from app.decisions.notice_board.routes import panels_and_tasks
+from app.decisions.notice_board.services import postings, take_down, verification
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.factories import cycle
 from tests.factories.people import create_member_boards, create_notice_board, postpone_local_members
 from tests.integration.after_the_meeting import world
@@ -24,7 +26,7 @@ NOTICES = "/sammantraden/2016-11-18/anslag"
 
 
 def post(session, meeting, board, day):
-    return services.register_postings(session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=day)[
+    return postings.register_postings(session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=day)[
         0
     ]
 
@@ -56,7 +58,7 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     post(db_session, meeting, region, date(2016, 11, 22))
     post(db_session, meeting, alvby, date(2016, 11, 24))
     assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
-    assert services.describe_announcement(db_session, version.id) == ""
+    assert postings.describe_announcement(db_session, version.id) == ""
     for address in ("/anslagstavla", "/anslagstavla/flode.xml"):
         assert domain.LAST_DAY_PENDING in client.get(address).text
 
@@ -66,17 +68,17 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     assert meeting.state is MeetingState.POSTED
     assert final.proof.data["overklagande_sista_dag"] == "2016-12-15"
     assert queries.list_public_notices(db_session, date(2016, 11, 24))[0].appeal_until == date(2016, 12, 15)
-    assert services.describe_announcement(db_session, version.id).endswith("24 november 2016.")
-    assert services.verify_postings(db_session)[0].findings == ()
+    assert postings.describe_announcement(db_session, version.id).endswith("24 november 2016.")
+    assert verification.verify_postings(db_session)[0].findings == ()
 
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=final.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=final.id)
     assert last_day(db_session, version) is None
 
 
 def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(db_session, world, clock, public_address):
     meeting, version = cycle.create_attested_minutes(db_session, world)
     cycle.record_board_watch(db_session, clock.stop("2017-02-01T10:00"))
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
 
     assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
     assert queries.list_members_without_board(db_session, version.id) == world.members[2:]
@@ -128,7 +130,7 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
     assert question in client.get("/forbundet").text
     assert question in client.get(PAGE).text
     with pytest.raises(DomainError, match="no_registrar"):
-        services.send_to_registrar(db_session, actor=None, meeting_id=meeting.id, board_id=board.id)
+        postings.send_to_registrar(db_session, actor=None, meeting_id=meeting.id, board_id=board.id)
 
     answer = {"board_id": board.id, "registrar_email": "registrator@alvby.example"}
     assert client.post(question, data=client.get(question).form() | answer).status_code == 303
@@ -180,7 +182,7 @@ def test_the_members_boards_share_one_task(app, db_session, world):
     cycle.create_attested_minutes(db_session, world)
 
     with app.test_request_context():
-        tasks = routes.list_notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
+        tasks = panels_and_tasks.list_notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
 
     assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]
 
@@ -192,9 +194,9 @@ def test_announcing_again_replaces_a_notice_that_is_down_but_not_one_that_is_up(
     down, broken, still_up = (post(db_session, meeting, board, date(2016, 11, 22)) for board in boards)
     where = {"actor": None, "meeting_id": meeting.id}
     down.taken_down_at, down.down_on = clock.stop("2016-12-14T10:00"), date(2016, 12, 14)
-    services.mark_broken(db_session, posting_id=broken.id, **where)  # so the period is not over after all
+    postings.mark_broken(db_session, posting_id=broken.id, **where)  # so the period is not over after all
     assert down.broken_at is None
 
-    services.announce_again(db_session, posting_id=down.id, **where)
+    postings.announce_again(db_session, posting_id=down.id, **where)
 
     assert (down.broken_at is not None, still_up.broken_at) == (True, None)

@@ -4,8 +4,11 @@ from datetime import date
 
 import pytest
 
-from app.decisions.notice_board import queries, services
-from app.meetings.agenda.domain import MeetingState
+from app.decisions.notice_board import queries
+from app.decisions.notice_board.services import verification
+from app.decisions.notice_board.services.postings import register_postings
+from app.decisions.notice_board.services.take_down import confirm_stayed_up, take_down_due_notices
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.factories import cycle
 from tests.factories.people import create_member_boards
 from tests.integration.after_the_meeting import world
@@ -24,9 +27,7 @@ class Notices:
         self.meeting, self.version = cycle.create_attested_minutes(session, world)
         clock.stop("2016-11-25T10:00")
         posted_on = date(2016, 11, day)
-        services.register_postings(
-            session, actor=None, meeting_id=self.meeting.id, board_ids=board_ids, posted_on=posted_on
-        )
+        register_postings(session, actor=None, meeting_id=self.meeting.id, board_ids=board_ids, posted_on=posted_on)
 
     @property
     def postings(self):
@@ -49,7 +50,7 @@ class Notices:
 
     def take_down(self, day):
         self.clock.stop(f"2016-12-{day}T10:00")
-        services.confirm_stayed_up(self.session, actor=None, meeting_id=self.meeting.id, posting_id=self.typed[0].id)
+        confirm_stayed_up(self.session, actor=None, meeting_id=self.meeting.id, posting_id=self.typed[0].id)
 
 
 @pytest.fixture
@@ -70,7 +71,7 @@ def test_rule_k20_one_correction_gives_one_true_proof(post):
         assert (proof["anslaget_satts_upp"], proof["overklagande_sista_dag"]) == ("2016-11-22", "2016-12-13")
         assert proof["avbrott"] == "Beviset ersätter ett tidigare, där dagen var felskriven som den 25 november 2016."
         assert (posting.broken_at, posting.proof) == (None, notices.typed[0].proof)
-    assert services.verify_postings(notices.session)[0].findings == ()
+    assert verification.verify_postings(notices.session)[0].findings == ()
 
 
 def test_a_later_day_on_one_board_lengthens_the_period_and_the_registrars_are_told(post, outbox):
@@ -85,7 +86,7 @@ def test_a_later_day_on_one_board_lengthens_the_period_and_the_registrars_are_to
         date(2016, 12, 19),
     )
     assert sum("19 december" in mail.body for mail in outbox()[sent:]) == 3
-    assert services.verify_postings(notices.session)[0].findings == ()
+    assert verification.verify_postings(notices.session)[0].findings == ()
 
 
 @pytest.mark.both_databases
@@ -97,13 +98,13 @@ def test_notices_that_are_down_keep_that_day(post):
 
     assert notices.last_day == date(2016, 12, 13)
     assert {(row.posted_on, row.down_on) for row in notices.typed} == {(date(2016, 11, 22), date(2016, 12, 17))}
-    assert services.verify_postings(notices.session)[0].findings == ()
+    assert verification.verify_postings(notices.session)[0].findings == ()
 
 
 def test_rule_k20_a_notice_that_turns_out_to_have_come_down_early_is_put_up_anew(post):
     notices = post(22)
     notices.take_down(14)
-    services.take_down_due_notices(notices.session)
+    take_down_due_notices(notices.session)
     assert notices.meeting.state is MeetingState.FINAL
 
     notices.correct(25)
@@ -118,7 +119,7 @@ def test_klubbas_own_notice_is_not_said_to_have_come_down_before_the_correction(
     notices.clock.stop("2016-12-16T10:00")
 
     notices.correct(22)
-    services.take_down_due_notices(notices.session)
+    take_down_due_notices(notices.session)
 
     assert notices.postings[0].down_on == date(2016, 12, 16)
 
@@ -136,9 +137,7 @@ def test_an_impossible_day_a_replaced_notice_and_the_digital_board_are_refused(p
 def test_rule_k20_a_confirmation_does_not_cover_a_period_that_turns_out_longer(post):
     notices = post(22)
     notices.clock.stop("2016-12-20T10:00")
-    services.confirm_stayed_up(
-        notices.session, actor=None, meeting_id=notices.meeting.id, posting_id=notices.typed[0].id
-    )
+    confirm_stayed_up(notices.session, actor=None, meeting_id=notices.meeting.id, posting_id=notices.typed[0].id)
 
     notices.correct(25)
 

@@ -6,11 +6,11 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register.models import Record
-from app.decisions.notice_board import queries, services
-from app.decisions.notice_board.services import proofs
+from app.decisions.notice_board import queries
+from app.decisions.notice_board.services import postings, proofs, take_down, verification
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.factories import cycle
 from tests.factories.people import create_notice_board
 from tests.support import tampering
@@ -24,7 +24,7 @@ def list_postings(session, meeting):
 
 
 def put_up(session, meeting, board, day=ATTESTED, actor=None):
-    return services.register_postings(session, actor=actor, meeting_id=meeting.id, board_ids=[board.id], posted_on=day)[
+    return postings.register_postings(session, actor=actor, meeting_id=meeting.id, board_ids=[board.id], posted_on=day)[
         0
     ]
 
@@ -172,13 +172,13 @@ def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(db
     (posting,) = list_postings(db_session, meeting)
 
     cycle.record_board_watch(db_session, clock.stop("2016-12-12T23:59"))
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     assert posting.taken_down_at is None
     assert [notice.id for notice in queries.list_public_notices(db_session, date(2016, 12, 12))] == [posting.id]
 
     now = clock.stop("2016-12-13T00:00")
     assert queries.list_public_notices(db_session, date(2016, 12, 13)) == []
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     assert posting.taken_down_at == now
     assert meeting.state is MeetingState.FINAL
     assert audit_log.list_state_changes(db_session, meeting)[-1].event == "finish"
@@ -190,10 +190,10 @@ def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(db_session
     db_session.flush()
 
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T09:00"))
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.POSTED
 
-    services.confirm_stayed_up(db_session, actor=None, meeting_id=meeting.id, posting_id=other.id)
+    take_down.confirm_stayed_up(db_session, actor=None, meeting_id=meeting.id, posting_id=other.id)
 
     assert meeting.state is MeetingState.FINAL
 
@@ -202,7 +202,7 @@ def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(db_session, w
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     cycle.record_board_watch(db_session, clock.stop("2016-12-13T00:00"))
 
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.ATTESTED
     put_up(db_session, meeting, physical, date(2016, 12, 13))
     assert meeting.state is MeetingState.POSTED
@@ -212,7 +212,7 @@ def test_extract_has_no_announcement_sentence_without_a_posting(db_session, worl
     world.notice_board.ended_on = date(2016, 1, 1)
     _, version = cycle.create_attested_minutes(db_session, world)
 
-    assert services.describe_announcement(db_session, version.id) == ""
+    assert postings.describe_announcement(db_session, version.id) == ""
 
 
 def test_rule_k20_broken_notice_is_reposted_with_a_new_period(db_session, world, physical, clock):
@@ -220,9 +220,9 @@ def test_rule_k20_broken_notice_is_reposted_with_a_new_period(db_session, world,
     first = put_up(db_session, meeting, physical)
     db_session.flush()
     clock.move(days=5)
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=first.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=first.id)
 
-    reposted = services.repost_notice(
+    reposted = postings.repost_notice(
         db_session, actor=None, meeting_id=meeting.id, posting_id=first.id, posted_on=date(2016, 11, 26)
     )
 
@@ -238,19 +238,19 @@ def test_rule_k20_only_a_broken_notice_is_reposted_and_only_once(db_session, wor
     (posting,) = list_postings(db_session, meeting)
 
     def repost():
-        return services.repost_notice(
+        return postings.repost_notice(
             db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id, posted_on=ATTESTED
         )
 
     with pytest.raises(DomainError) as unbroken:
         repost()
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     repost()
     with pytest.raises(DomainError) as twice:
         repost()
     with pytest.raises(DomainError) as down:
-        services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+        postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
     assert (unbroken.value.code, twice.value.code) == ("posting.not_broken", "posting.not_broken")
     assert down.value.code == "posting.already_down"
@@ -259,10 +259,10 @@ def test_rule_k20_only_a_broken_notice_is_reposted_and_only_once(db_session, wor
 def test_rule_k20_broken_period_does_not_end_until_the_notice_is_reposted(db_session, world, clock):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     (posting,) = list_postings(db_session, meeting)
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     clock.stop("2016-12-20T09:00")
 
-    services.take_down_due_notices(db_session)
+    take_down.take_down_due_notices(db_session)
 
     assert posting.taken_down_at is None
     assert meeting.state is MeetingState.POSTED
@@ -275,20 +275,20 @@ def test_a_posting_of_another_meeting_is_not_found(db_session, world):
     (posting,) = list_postings(db_session, meeting)
 
     with pytest.raises(NotFound):
-        services.mark_broken(db_session, actor=None, meeting_id=other.id, posting_id=posting.id)
+        postings.mark_broken(db_session, actor=None, meeting_id=other.id, posting_id=posting.id)
 
 
 def test_a_notice_without_a_proof_is_verified_by_the_log(db_session, world):
     cycle.create_attested_minutes(db_session, world)
     tampering.execute(db_session, "UPDATE posting SET proof_id = NULL")
     db_session.expire_all()
-    assert services.verify_postings(db_session)[0].findings == ()
+    assert verification.verify_postings(db_session)[0].findings == ()
 
     days = "posted_on = '2016-11-22', last_day = '2016-12-13', take_down_on = '2016-12-14'"
     tampering.execute(db_session, f"UPDATE posting SET {days}")
     db_session.expire_all()
 
-    assert "loggen anger en annan sista dag" in str(services.verify_postings(db_session)[0].findings[-1])
+    assert "loggen anger en annan sista dag" in str(verification.verify_postings(db_session)[0].findings[-1])
 
 
 def test_an_extract_names_the_first_day_on_the_associations_own_boards(db_session, world, clock):
@@ -297,7 +297,7 @@ def test_an_extract_names_the_first_day_on_the_associations_own_boards(db_sessio
     wall = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     put_up(db_session, meeting, wall, date(2016, 11, 22))
 
-    sentence = services.describe_announcement(db_session, version.id)
+    sentence = postings.describe_announcement(db_session, version.id)
 
     assert sentence == "Justeringen tillkännagavs på förbundets anslagstavla den 21 november 2016."
 
@@ -308,10 +308,10 @@ def test_a_new_notice_is_never_dated_by_the_broken_one(db_session, world, physic
     db_session.flush()
     clock.move(days=5)
     where = {"actor": None, "meeting_id": meeting.id}
-    services.mark_broken(db_session, posting_id=first.id, **where)
+    postings.mark_broken(db_session, posting_id=first.id, **where)
 
     with pytest.raises(DomainError, match="before_earlier"):
-        services.repost_notice(db_session, posting_id=first.id, posted_on=first.posted_on, **where)
-    new = services.repost_notice(db_session, posting_id=first.id, posted_on=date(2016, 11, 26), **where)
+        postings.repost_notice(db_session, posting_id=first.id, posted_on=first.posted_on, **where)
+    new = postings.repost_notice(db_session, posting_id=first.id, posted_on=date(2016, 11, 26), **where)
     with pytest.raises(DomainError, match="before_earlier"):
-        services.correct_posting_day(db_session, posting_id=new.id, posted_on=first.posted_on, all_boards=True, **where)
+        postings.correct_posting_day(db_session, posting_id=new.id, posted_on=first.posted_on, all_boards=True, **where)

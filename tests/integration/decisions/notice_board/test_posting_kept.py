@@ -5,13 +5,14 @@ from datetime import date
 from sqlalchemy import delete, insert, update
 from sqlalchemy.exc import DBAPIError
 
-from app.decisions.notice_board import queries, services
+from app.decisions.notice_board import queries
 from app.decisions.notice_board.models import BoardWatch, Posting
+from app.decisions.notice_board.services import postings
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.todo import tasks
 from app.kernel.jobs import worker
 from app.kernel.mail.transport import FolderMailer
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from tests.factories import cycle
 
@@ -64,7 +65,7 @@ def test_office_gets_tasks_to_post_repost_and_confirm(app, db_session, world, ph
     assert list_notice_tasks() == [(f"Sätt upp anslaget på {words}", date(2016, 11, 23))]
     assert list_notice_tasks(world.actor(world.chair)) == []
 
-    [posting] = services.register_postings(
+    [posting] = postings.register_postings(
         db_session, actor=None, meeting_id=meeting.id, board_ids=[physical.id], posted_on=date(2016, 11, 21)
     )
     assert list_notice_tasks() == []
@@ -72,5 +73,5 @@ def test_office_gets_tasks_to_post_repost_and_confirm(app, db_session, world, ph
     confirm = "Bekräfta att anslagen har varit uppe för protokollet från den 18 november 2016"
     assert list_notice_tasks() == [(confirm, None)]
 
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    postings.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     assert list_notice_tasks() == [(f"Anslaget måste sättas upp på nytt på {words}", date(2016, 12, 13))]

@@ -5,7 +5,8 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.decisions.notice_board import queries, services
+from app.decisions.notice_board import queries
+from app.decisions.notice_board.services.postings import mark_broken, register_postings
 from app.documents.files import services as files
 from app.meetings.agenda.services.meeting.planning import edit_meeting
 from app.meetings.agenda.services.summons.send_summons import cancel_meeting
@@ -158,7 +159,7 @@ def test_rule_k20_the_notice_is_gone_at_midnight_even_when_the_worker_rests(db_s
 def test_rule_f7_a_physical_boards_notice_is_not_on_the_digital_one(db_session, world, client):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
-    [posting] = services.register_postings(
+    [posting] = register_postings(
         db_session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=date(2016, 11, 21)
     )
     db_session.flush()
@@ -170,7 +171,7 @@ def test_rule_f7_a_physical_boards_notice_is_not_on_the_digital_one(db_session, 
 def test_rule_k20_public_pages_say_that_a_notice_is_broken(db_session, world, client):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     posting = get_first_posting(db_session, meeting)
-    services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
+    mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
     for address in ("/anslagstavla", f"/anslagstavla/{posting.id}"):
         assert "Anslaget har inte visats hela tiden." in client.get(address).words
@@ -238,7 +239,7 @@ def test_invalid_posting_day_shows_a_field_error_and_keeps_the_input(db_session,
 def test_office_marks_a_notice_broken_and_reposts_it(db_session, world, as_user, clock):
     board = create_notice_board(db_session, "Kansliets anslagstavla", digital=False)
     meeting, _ = cycle.create_attested_minutes(db_session, world)
-    [posting] = services.register_postings(
+    [posting] = register_postings(
         db_session, actor=None, meeting_id=meeting.id, board_ids=[board.id], posted_on=date(2016, 11, 21)
     )
     db_session.flush()

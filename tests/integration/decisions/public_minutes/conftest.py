@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 
 from app.decisions.public_minutes import queries, services
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from tests.factories import cycle
 from tests.integration.after_the_meeting import world
 from tests.integration.decisions.public_minutes.minutes import attest_with_background

@@ -1,7 +1,7 @@
 """The first page does not reveal who was heard in a secret §."""
 
 from app.decisions.circulation.services.sensitivity import list_extract_findings
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.decisions.public_minutes.services import load_masking_review
 from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.services.attendance import roll_call

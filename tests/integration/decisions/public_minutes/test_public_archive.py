@@ -6,13 +6,14 @@ from datetime import date
 import pytest
 
 from app.association.register import queries as register
-from app.association.register.domain import Confidentiality, DecisionCited
+from app.association.register.domain.matters import DecisionCited
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services.hooks import decisions_published
 from app.association.register.services.marks import mark_case
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.services.proofs import ProbeResult, probe_public_url
 from app.decisions.public_minutes import queries, services
-from app.decisions.public_minutes.domain import Kind
+from app.decisions.public_minutes.domain.findings import Kind
 from app.decisions.public_minutes.routes import render_minutes_html
 from app.documents.files import services as files
 from app.documents.files.domain import PDF

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.decisions.public_minutes import services
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.decisions.public_minutes.models import PublishedVersion
 from app.decisions.public_minutes.queries import WITHDRAWN
 from app.documents.sealing import queries as sealing

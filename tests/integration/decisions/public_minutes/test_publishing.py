@@ -8,11 +8,11 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register import queries as register_queries
-from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.domain.records import Confidentiality, RecordDirection
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.decisions.public_minutes import queries, services
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.decisions.public_minutes.models import Masking
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError

@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.files import services as files
 from app.documents.screening.services import approve_findings

@@ -6,14 +6,14 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select, update
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.association.register.services.readers import list_exposures_of
 from app.decisions.circulation.services.sensitivity import list_sensitive_findings
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.documents.files import services as files
 from app.documents.screening import queries as screening
 from app.documents.screening.models import FindingApproval
@@ -25,7 +25,7 @@ from app.kernel.database import db, holds, secrecy
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
 from app.kernel.text.sensitive_content import SensitiveFinding, SensitiveKind
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import Annex
 from app.meetings.agenda.queries.summons.personal_links import compute_withheld
 from app.meetings.agenda.services.annexes import annex_files

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.documents.secret_text.queries import list_text_findings, load_check
 from app.records.record_requests.services import answers

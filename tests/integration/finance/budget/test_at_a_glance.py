@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.files.queries import get_file_version
 from app.finance.books.models import TypedYear
@@ -16,7 +16,7 @@ from app.finance.statements.queries import build_money_statements
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument
 from app.funding.figures.services import build_word_data
 from app.kernel.core.actor import Role
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.items import agenda as agenda_services
 from app.meetings.agenda.services.summons import send_summons

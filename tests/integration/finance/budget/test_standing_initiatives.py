@@ -15,8 +15,8 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.queries.citations import map_citations
-from app.funding.reports.queries import get_schedule
-from app.funding.rulings.domain import WHOLE_AMOUNT
+from app.funding.reports.queries.schedules import get_schedule
+from app.funding.rulings.domain.ruling import WHOLE_AMOUNT
 from app.funding.rulings.queries.frame import load_frame_year
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.kernel.core.errors import DomainError

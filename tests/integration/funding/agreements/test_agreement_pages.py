@@ -11,16 +11,16 @@ from sqlalchemy import select
 from app.association.accounts.models import Person
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services.marks import mark_case
 from app.documents.files.services import erasure
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.forms import PARTS
 from app.funding.agreements.queries import drafts
 from app.funding.agreements.queries.drafts import build_default_terms, read_terms
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.queries import find_section_row, list_submissions
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted

@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import date
 
 from app.funding.agreements import services
-from app.funding.agreements.domain import PlannedPayment, PlannedReport
+from app.funding.agreements.domain.terms import PlannedPayment, PlannedReport
 from tests.factories import board, cycle
 from tests.factories.economy import KR
 from tests.integration.decisions.after_meeting.test_press import PAGE

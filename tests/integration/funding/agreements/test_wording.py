@@ -13,7 +13,7 @@ from app.documents.files import services as files
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.agreements.domain.opening_sentences import Undertaking
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.applications.queries import find_section_row, list_submissions
 from app.funding.rulings.services import letters

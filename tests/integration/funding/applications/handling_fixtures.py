@@ -4,7 +4,7 @@ import pytest
 
 from app.documents.files import services as files
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import ApplicationFile
 from app.funding.applying.services import completions
 from app.kernel.core import clock as kernel_clock

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState
 from app.funding.applying.services import completions
 from app.kernel.core import clock
 from app.kernel.core.actor import Role

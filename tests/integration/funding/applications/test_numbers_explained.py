@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import drafts
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry

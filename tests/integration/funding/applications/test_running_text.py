@@ -8,10 +8,10 @@ import pytest
 from docx import Document
 from sqlalchemy import select
 
-from app.funding.agreements.domain import merge_terms
+from app.funding.agreements.domain.terms import merge_terms
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.answer_diff import compare_answers
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import CompletionRequest
 from app.funding.applying.services import drafts
 from app.funding.casework import exchange

@@ -4,7 +4,8 @@ import io
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Collaborator
 from app.funding.applications.queries import list_attachments
 from app.funding.applying.services import drafts

@@ -5,7 +5,7 @@ import zipfile
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import ApplicationFile
 from app.funding.applications.queries import list_attachments
 from app.funding.applying import queries

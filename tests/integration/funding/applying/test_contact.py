@@ -12,8 +12,9 @@ from app.association.register.services.cases import open_case
 from app.funding.agreements.exchange import merge_answers
 from app.funding.applications import queries
 from app.funding.applications.documents import find_contact
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Collaborator
 from app.funding.applications.notifications import Recipient, list_contacts, list_recipients
 from app.funding.applications.queries import map_section_rows_by_key

@@ -9,10 +9,11 @@ from sqlalchemy.exc import IntegrityError
 from app.association.accounts.models import Person
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.call_form import FILES, TailoredForm, list_sections
 from app.funding.applications.domain.concurrent_edits import compute_fingerprints
 from app.funding.applications.domain.error_messages import AnswersRefused
+from app.funding.applications.domain.states import ApplicationKind, ApplicationOutcome, ApplicationState
 from app.funding.applications.models import (
     ApplicationPlace,
     ApplicationSection,

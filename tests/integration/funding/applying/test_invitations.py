@@ -9,7 +9,7 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.models import Person, User
 from app.association.organisation.models import Seat
 from app.funding.applications import queries
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.applications.services import Colleague, find_or_create_colleague
 from app.funding.applying.domain import invitations as rules

@@ -6,8 +6,8 @@ import pytest
 
 from app.devtools.seed_applications import SeedInitiative, build_answers
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import AppliedYear
 from app.funding.applying.services import drafts, submissions
 from app.kernel.core.actor import Role

@@ -5,7 +5,8 @@ import pytest
 from app.association.accounts.models import Person
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Collaborator, CompletionPoint, CompletionRequest
 from app.funding.applying.services import collaborators, drafts
 from app.kernel.core import clock

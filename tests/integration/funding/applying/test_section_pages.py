@@ -2,11 +2,12 @@
 
 import pytest
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.call_form import TailoredForm, list_sections
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Collaborator
 from app.funding.applying.services import drafts
 from app.kernel.core import clock

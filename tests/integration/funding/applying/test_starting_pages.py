@@ -8,7 +8,8 @@ from sqlalchemy import select
 
 from app.association.accounts.models import Person
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application, Collaborator
 from app.kernel.core.actor import Role
 from tests.factories.applications import create_application

@@ -11,8 +11,8 @@ from app.association.register import queries as register
 from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.call_form import FormPreset, serialize_form
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application, Call
 from app.funding.applications.services import Colleague
 from app.funding.applying.domain.checks import hash_submission

@@ -7,7 +7,8 @@ import pytest
 
 from app.association.accounts.models import Person
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import submissions
 from app.kernel.core.actor import Role
 from tests.factories.applications import create_application, full_answers

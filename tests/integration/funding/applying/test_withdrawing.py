@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.register import queries as register
-from app.funding.applications.domain import ApplicationState, CompletionState
+from app.funding.applications.domain.states import ApplicationState, CompletionState
 from app.funding.applications.models import Submission
 from app.funding.applying.services import submissions
 from app.funding.preparation.queries.group_meetings import list_calendar_rows

@@ -8,14 +8,14 @@ import pytest
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import submissions
 from app.funding.casework.services import intake
 from app.funding.preparation.services.board.agenda import take_off_agenda
 from app.kernel.core import clock as real_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.services.summons import personal_links
 from app.meetings.agenda.services.summons.revision_check import plan_revision
 from app.meetings.minutes.domain.terms import Outcome

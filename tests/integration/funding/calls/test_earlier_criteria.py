@@ -4,7 +4,7 @@ from importlib import import_module
 from pathlib import Path
 
 from app.config import ROOT
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.database import audit_log
 from tests.factories.applications import create_application
 from tests.integration.funding.applying.applicant_acts import open_call

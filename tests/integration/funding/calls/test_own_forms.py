@@ -8,10 +8,10 @@ from sqlalchemy import select
 
 from app.funding.agreements.queries.drafts import build_default_terms
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationKind, ApplicationState
 from app.funding.applications.domain.answer_diff import format_answers
 from app.funding.applications.domain.call_form import FormPreset, list_sections
 from app.funding.applications.domain.error_messages import AnswersRefused
+from app.funding.applications.domain.states import ApplicationKind, ApplicationState
 from app.funding.applications.models import Application, Call
 from app.funding.applying.services import drafts
 from app.funding.applying.services.submissions import list_problems

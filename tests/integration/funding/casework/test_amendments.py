@@ -8,14 +8,14 @@ from sqlalchemy import func, select
 from app.association.register.models import Record
 from app.documents.files.models import FileVersion
 from app.funding.agreements.queries.annex import cite_application
-from app.funding.applications.domain import ApplicationState, CompletionState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, CompletionState, DecisionKind
 from app.funding.applications.models import Preparation
 from app.funding.applications.queries import find_section_row
 from app.funding.applying.services import completions
 from app.funding.casework.domain.registration import Registration
 from app.funding.casework.services import amendments
 from app.funding.casework.services.received_files import Received, read_stored, store_uploads
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries import list_applied_lines
 from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.services.proposals import save_proposal
@@ -23,7 +23,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.clock import now
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.emails import Attachment
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_items_about_case
 from app.meetings.minutes.queries.draft_rows import list_paragraphs
 from tests.factories import board

@@ -4,9 +4,10 @@ from datetime import date, timedelta
 
 import pytest
 
-from app.decisions.notice_board import services as notice_board
+from app.decisions.notice_board.services import postings
 from app.funding.agreements import services
-from app.funding.applications.domain import DecisionKind, WriterPart
+from app.funding.applications.domain.access import WriterPart
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.casework.routes.tasks import list_applicant_tasks
 from app.funding.rulings import queries
 from app.funding.rulings.services import letters
@@ -92,7 +93,7 @@ class TestTheDecision:
         assert "Sista dagen är" not in response.words
         board.post_decision(db_session, world, refused)
         response = client.get(url)
-        last_day = notice_board.find_last_day_to_appeal(
+        last_day = postings.find_last_day_to_appeal(
             db_session, queries.find_decision_with_paragraph(db_session, refused.id)[1].record_id
         )
         assert f"Sista dagen är den {long_date(last_day)}." in response.words

@@ -1,7 +1,7 @@
 """After the decision the applicant reads what the members said; before that it is not there."""
 
-from app.association.organisation.domain import BodyKind
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance
+from app.association.organisation.domain.bodies import BodyKind
+from app.funding.applications.domain.states import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Opinion, Preparation
 from app.kernel.core import clock
 from tests.factories.applications import create_application

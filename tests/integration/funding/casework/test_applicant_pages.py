@@ -5,12 +5,12 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.funding.agreements.domain import AgreementState
+from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState
 from app.funding.applying.services import submissions
-from app.funding.rulings.domain import Stage
+from app.funding.rulings.domain.ruling import Stage
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter
 from app.kernel.core import clock as kernel_clock
 from app.kernel.mail.outbox import queue_mail

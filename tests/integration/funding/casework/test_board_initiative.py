@@ -8,15 +8,15 @@ from sqlalchemy import select
 
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import Record
 from app.decisions.matters.queries import list_unconfirmed
 from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit
 from app.devtools.seed_files import one_page_pdf
 from app.finance.budget import queries as budgets
-from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries.doubts import list_doubts

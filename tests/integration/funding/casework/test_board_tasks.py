@@ -3,9 +3,9 @@
 import pytest
 
 from app.funding.agreements import services
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.casework.routes.tasks import list_handling_tasks, list_post_decision_tasks
-from app.funding.rulings.domain import Ruling, Stage
+from app.funding.rulings.domain.ruling import Ruling, Stage
 from app.funding.rulings.services import letters, proposals
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role

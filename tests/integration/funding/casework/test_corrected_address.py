@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 
 from app.association.organisation.services.seats import SeatValues, add_seat
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services.marks import mark_case
 from app.funding.agreements import services as agreements
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.rulings.services.letters import send_letter
 from app.kernel.core.actor import Role
 from app.kernel.core.clock import today

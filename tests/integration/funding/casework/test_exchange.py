@@ -10,10 +10,16 @@ from sqlalchemy import select
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body, MemberOrganisation
 from app.config import ROOT
-from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.agreements.domain.states import AgreementState, SignedBy
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, CompletionState, OpinionState, Stance
 from app.funding.applications.domain.form import LATEST_FORM
+from app.funding.applications.domain.states import (
+    ApplicationOutcome,
+    ApplicationState,
+    CompletionState,
+    OpinionState,
+    Stance,
+)
 from app.funding.applications.models import (
     ApplicationFile,
     Call,

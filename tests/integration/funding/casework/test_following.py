@@ -7,16 +7,16 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.accounts.models import User
-from app.association.register.domain import RecordFacts
+from app.association.register.domain.records import RecordFacts
 from app.association.register.queries import get_record
 from app.association.register.services.records import correct_record
 from app.decisions.matters.services.invariants import list_violations
 from app.funding.agreements import services as agreements
-from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries.annex import cite_application
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import RECEIVED_TITLE, DecisionKind
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import RECEIVED_TITLE, DecisionKind
 from app.funding.applications.models import Preparation
 from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries import list_attachments, list_collaborators

@@ -7,8 +7,8 @@ import openpyxl
 import pytest
 from sqlalchemy import update
 
-from app.association.organisation.domain import BodyKind
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.association.organisation.domain.bodies import BodyKind
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState
 from app.funding.applications.models import Application, Preparation
 from app.funding.casework.domain.lists import ApplicationFilter, StateGroup, build_export_row
 from app.funding.casework.models import SavedView

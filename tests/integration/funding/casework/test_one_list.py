@@ -6,7 +6,7 @@ import pytest
 
 from app.association.organisation.queries import get_association
 from app.devtools.bench import figures
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.actor import Role
 from app.kernel.core.todo import NextStep, Task
 from tests.factories.applications import create_application, full_answers

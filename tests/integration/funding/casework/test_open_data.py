@@ -6,10 +6,10 @@ import json
 
 import pytest
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.association.register.services.readers import list_exposures_of
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState
 from app.funding.casework.routes import open_data
 from app.funding.rulings.domain.open_data import CSV_HEAD
 from app.kernel.core import clock as now

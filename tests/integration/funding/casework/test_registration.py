@@ -15,8 +15,8 @@ from app.devtools.seed_files import one_page_pdf
 from app.documents.files.models import FileVersion
 from app.documents.files.services import read_content
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import ApplicationState, Stance
 from app.funding.applications.models import Application, Preparation
 from app.funding.casework.services import received_files
 from app.funding.preparation.services.board.agenda import list_application_papers
@@ -25,7 +25,7 @@ from app.funding.rulings.queries import find_proposal, read_ruling
 from app.kernel.core.actor import Role
 from app.kernel.database import secrecy
 from app.kernel.text.emails import Attachment
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_items_about_case
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes.queries.draft_rows import list_paragraphs

@@ -12,9 +12,9 @@ from app.association.register import queries as register
 from app.association.reminders import services as reminders
 from app.config import ROOT
 from app.funding.agreements import services as agreements
-from app.funding.agreements.domain import SignedBy
+from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries import drafts
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.queries import list_submissions
 from app.funding.applying.services import completions, submissions
 from app.funding.casework.queries.workspace import list_messages

@@ -6,7 +6,7 @@ import pytest
 
 from app.association.register.services import cases as register_cases
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.initiatives import services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative

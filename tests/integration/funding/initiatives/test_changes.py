@@ -14,14 +14,9 @@ from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.queries.drafts import build_default_terms, check_not_below_paid
 from app.funding.applications import services as application_services
-from app.funding.applications.domain import (
-    ApplicationEvent,
-    ApplicationKind,
-    ApplicationState,
-    DecisionKind,
-    WriterPart,
-)
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationKind, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.applying import queries as applying_queries

@@ -9,13 +9,14 @@ from sqlalchemy.exc import DBAPIError
 
 from app.association.accounts.models import Person
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.domain import SignedAgreement, SignedBy
+from app.funding.agreements.domain.states import SignedBy
+from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationKind, InitiativeDirection
+from app.funding.applications.domain.states import ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application, Preparation
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import func, select
 
 from app.association.organisation.services.features import choose_features
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.devtools.demo.bookkeeping import import_sie_file
 from app.finance.books import queries as books

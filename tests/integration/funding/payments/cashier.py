@@ -3,7 +3,7 @@
 import re
 from datetime import date
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services.records import register_record
 from app.funding.agreements.queries import find_agreement
 from app.funding.payments import queries

@@ -13,7 +13,7 @@ from app.funding.payments.queries import debts
 from app.funding.payments.services import adjustments
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal, name_amount_field, name_reason_field
-from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.schedules import get_schedule
 from app.kernel.core.errors import DomainError
 from tests.factories.claims import disallowing
 from tests.factories.economy import KR, RENT, STAFF

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain import SignedAgreement
+from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.initiatives.routes import map_public_links
 from app.funding.payments import queries
 from app.funding.payments.services import adjustments

@@ -19,7 +19,7 @@ from app.funding.payments.routes.requests import list_approver_warnings
 from app.funding.payments.services import adjustments, requests
 from app.funding.reports import services as reports
 from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field, sum_unused
-from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.schedules import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.rulings.queries.invariants import list_money_violations
 from app.kernel.core.errors import DomainError

@@ -7,12 +7,12 @@ import pytest
 
 from app.finance.ledger.queries import list_accruals, read_ledger
 from app.funding.agreements.queries import find_agreement
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
 from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjustments
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries import list_applied_lines
 from app.kernel.core.errors import DomainError
 from tests.factories.economy import KR

@@ -8,16 +8,16 @@ from sqlalchemy import select
 
 from app.finance.ledger.domain.year_end import list_accruals
 from app.finance.ledger.queries import read_cost_entries
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.models import Settlement
 from app.funding.payments.queries import debts
 from app.funding.payments.services import adjustments
-from app.funding.reports import queries as reports
 from app.funding.reports import services as report_services
 from app.funding.reports.domain.acceptance import Refusal
-from app.funding.rulings.domain import Ruling
+from app.funding.reports.queries import schedules
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries import list_applied_lines
 from app.kernel.core.errors import DomainError
 from app.kernel.database.db import Base
@@ -197,7 +197,7 @@ def test_a_waiver_is_a_cost_while_another_line_is_unpaid_and_until_it_is_repaid(
 @pytest.mark.parametrize("last_year", [2017, 2018])
 def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, clock, last_year):
     def accept_all():
-        schedule = reports.get_schedule(db_session, cashier.initiative)
+        schedule = schedules.get_schedule(db_session, cashier.initiative)
         number = max(schedule.accepted)
         report = {"initiative": cashier.initiative, "number": number, "version": schedule.rows[number].version_id}
         statement = {("Personal", 2017): Refusal(0)}
@@ -221,14 +221,14 @@ def test_a_waived_cost_is_accepted_only_when_the_waiver_is_voided(db_session, cl
 def test_paid_money_needs_its_final_report(db_session, clock):
     cashier = Cashier(db_session, clock)
     report = {"actor": cashier.director, "initiative": cashier.initiative}
-    final = reports.get_schedule(db_session, cashier.initiative).periods[-1].number
+    final = schedules.get_schedule(db_session, cashier.initiative).periods[-1].number
     for number in range(1, final + 1):
         report_services.waive_report(db_session, number=number, reason="På papper", **report)
     assert debts.list_unreported(db_session) == []
     cashier.pay(staff=50_000)
     assert debts.list_unreported(db_session) == [(cashier.initiative, final, 50_000 * KR)]
 
-    version = reports.get_schedule(db_session, cashier.initiative).rows[final].version_id
+    version = schedules.get_schedule(db_session, cashier.initiative).rows[final].version_id
     report_services.request_waived_report(db_session, number=final, version=version, **report)
 
     assert debts.list_unreported(db_session) == []

@@ -7,7 +7,7 @@ import pytest
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.payments.services import adjustments, requests
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import schedules
 from app.funding.reports.services import fit_final_deadline
 from tests.factories.economy import KR
 from tests.factories.reports import send_report
@@ -29,7 +29,7 @@ def step(cashier, service, **values):
 
 
 def list_reports(cashier):
-    periods = reports.get_schedule(cashier.session, cashier.initiative).periods
+    periods = schedules.get_schedule(cashier.session, cashier.initiative).periods
     return [(period.ends_on, period.due_on, period.final) for period in periods]
 
 
@@ -99,7 +99,7 @@ def test_the_button_leads_to_the_application_and_asks_for_the_true_day(desk):
 
 def test_an_end_long_ago_leaves_time_for_the_final_report(cashier, clock):
     def list_deadlines():
-        return [period.deadline for period in reports.get_schedule(cashier.session, cashier.initiative).periods]
+        return [period.deadline for period in schedules.get_schedule(cashier.session, cashier.initiative).periods]
 
     agreed_deadlines = list_deadlines()
     clock.stop("2017-11-01T12:00")

@@ -8,7 +8,7 @@ from app.association.reminders.services import send_due_reminders
 from app.funding.approvers import services as approvers
 from app.funding.payments import queries
 from app.funding.payments.services import adjustments
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -211,7 +211,7 @@ def test_rule_pay_approval_shows_who_helped_with_login(desk, password, help_give
 def test_a_report_leaves_out_what_has_gone_back_to_the_frame(desk):
     desk.enter("aterfor", staff="1 000")
 
-    sheet = build_sheet(desk.session, reports.get_schedule(desk.session, desk.found), 1)
+    sheet = build_sheet(desk.session, schedules.get_schedule(desk.session, desk.found), 1)
 
     lines = {line.text: line.ore for line in sheet.granted}
     assert lines == {"Personal": 79_000 * KR, "Lokal": 20_000 * KR}

@@ -8,10 +8,10 @@ from app.decisions.matters.domain import AppealCourse
 from app.decisions.matters.queries.appeals import list_signed_paragraphs
 from app.decisions.matters.services.appeals import record_appeal
 from app.funding.agreements.queries import find_agreement
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.payments.queries.citations import map_citations
 from app.funding.payments.services import confirmations
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.meetings.agenda.queries import get_meeting_on
 from tests.integration.funding.payments.cashier import TODAY, Cashier, record_later_paragraph
 from tests.integration.funding.payments.test_debts import regrant

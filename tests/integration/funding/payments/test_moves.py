@@ -12,7 +12,7 @@ from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjustments, moves, requests
-from app.funding.rulings.domain import WHOLE_AMOUNT
+from app.funding.rulings.domain.ruling import WHOLE_AMOUNT
 from tests.factories.economy import KR, STAFF
 from tests.integration.funding.payments.cashier import TODAY, Cashier
 

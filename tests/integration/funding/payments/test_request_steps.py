@@ -7,7 +7,7 @@ import docx
 import pytest
 from sqlalchemy import select
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.reminders.models import Arrival
 from app.funding.payments.domain import RequestState
 from app.funding.payments.routes import _build_request_task

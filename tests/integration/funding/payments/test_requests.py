@@ -11,7 +11,7 @@ from sqlalchemy import select, text, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.organisation.models import Seat
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.association.reminders.models import Arrival
 from app.association.reminders.services import send_due_reminders

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts.models import Person
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services.marks import mark_case
 from app.association.reminders.models import Arrival, Reminder
 from app.association.reminders.services import list_awaited_states, send_reminder

@@ -7,7 +7,7 @@ from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.queries import get_account_version
 from app.funding.payments.services import adjustments
 from app.funding.reports.domain.acceptance import Refusal
-from app.funding.reports.queries import get_schedule
+from app.funding.reports.queries.schedules import get_schedule
 from tests.factories.changes import KR, Story, collapse_whitespace
 from tests.factories.reports import send_report
 

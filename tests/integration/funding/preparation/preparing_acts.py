@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.domain.states import ApplicationState, Stance
 from app.funding.applications.models import Application, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.services.opinions import member_opinions, rounds

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import MeetingAhead
+from app.association.register.domain.matters import MeetingAhead
 from app.funding.preparation.forms import AgendaForm
 
 

@@ -9,8 +9,9 @@ from sqlalchemy import select
 from app.association.accounts.services.entry_links import find_link
 from app.association.reminders import services as reminders
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance, WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.answer_diff import format_answers
+from app.funding.applications.domain.states import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Opinion
 from app.funding.applications.services import create_collaborator
 from app.funding.casework.queries.workspace import list_messages

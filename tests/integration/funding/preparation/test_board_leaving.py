@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.preparation.services.board import agenda as agenda_services
 from app.funding.rulings import queries
 from app.funding.rulings.services import proposals

@@ -8,16 +8,16 @@ import pytest
 from sqlalchemy import select
 
 from app.association.organisation.models import Body, Seat
-from app.association.register.domain import MatterPaper
+from app.association.register.domain.matters import MatterPaper
 from app.documents import kinds
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import Application, Preparation
 from app.funding.preparation.documents import build_brief_context, build_official_letter, format_position_clause
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services.board import agenda, briefs
 from app.funding.rulings.documents import UNNAMED_SIGNATORY
-from app.funding.rulings.domain import Stage
+from app.funding.rulings.domain.ruling import Stage
 from app.funding.rulings.models import ApplicationDecision, FundFrame
 from app.kernel.core.actor import Role
 from app.kernel.core.clock import now as clock_now

@@ -5,8 +5,8 @@ from datetime import date, timedelta
 import pytest
 from sqlalchemy.orm.attributes import set_committed_value
 
-from app.funding.applications.domain import Stance
 from app.funding.applications.domain.opinions import Channel
+from app.funding.applications.domain.states import Stance
 from app.funding.applying.services.corrections import correct_arrival_day
 from app.funding.preparation.services.group_meeting import meetings
 from app.funding.preparation.services.opinions import opinions_by_office

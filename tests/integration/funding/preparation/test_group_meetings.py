@@ -6,10 +6,10 @@ from io import BytesIO
 import docx
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register import queries as register
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.domain.states import ApplicationState, Stance
 from app.funding.applications.models import GroupMeeting
 from app.funding.applying.services.submissions import create_submission
 from app.funding.preparation import queries
@@ -22,7 +22,7 @@ from app.funding.preparation.services.opinions.personal_links import check_reque
 from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries.items import agenda
 from tests.factories import board
 from tests.factories.meetings import create_meeting

@@ -9,7 +9,7 @@ from app.association.organisation.queries.seats import get_person_roles
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
 from app.association.register.models import Record
-from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationState, DecisionKind, Stance
 from app.funding.applications.queries import find_section_row
 from app.funding.applying.services import completions, drafts
 from app.funding.preparation.domain import Ground
@@ -17,7 +17,7 @@ from app.funding.preparation.services.board import agenda, briefs
 from app.funding.preparation.services.group_meeting import meetings
 from app.funding.preparation.services.opinions import member_opinions, rounds
 from app.funding.reports.queries.so_far import describe_results_so_far
-from app.funding.rulings.domain import get_cell_field_name
+from app.funding.rulings.domain.ruling import get_cell_field_name
 from app.funding.rulings.queries import find_decision_in_effect
 from app.funding.rulings.queries.history import load_history
 from app.kernel.core.actor import Role

@@ -8,7 +8,7 @@ from sqlalchemy import select
 
 from app.association.organisation.queries import get_association
 from app.decisions.matters.services import find_matter
-from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.queries import find_section_row
 from app.funding.applying.services.completions import request_completion
@@ -20,12 +20,12 @@ from app.funding.preparation.services.board import send_to_board
 from app.funding.preparation.services.group_meeting import meeting_page, meetings
 from app.funding.preparation.services.opinions import member_opinions, rounds
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries.items import agenda
 from app.records.erasure.domain.passages import Passage

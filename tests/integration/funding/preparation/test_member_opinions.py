@@ -5,7 +5,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
 from app.funding.applications import queries as all_queries
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance
+from app.funding.applications.domain.states import ApplicationState, OpinionState, Stance
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services.opinions import member_opinions
 from app.funding.preparation.services.opinions.member_opinions import can_see_round_opinions

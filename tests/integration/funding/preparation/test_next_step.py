@@ -5,12 +5,12 @@ from datetime import date
 import pytest
 
 from app.decisions.matters.services import lifecycle
-from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationState, DecisionKind, Stance
 from app.funding.preparation.queries import for_board
 from app.funding.preparation.services.board import agenda
 from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import Ruling, get_full_amounts
+from app.funding.rulings.domain.ruling import Ruling, get_full_amounts
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from tests.factories.meetings import create_meeting

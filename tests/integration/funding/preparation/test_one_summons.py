@@ -9,11 +9,11 @@ import docx
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body, Seat
 from app.association.reminders.services import send_due_reminders
 from app.association.reminders.services.arrivals import send_arrival_digest
-from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.funding.applications.models import GroupMeeting, Opinion
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.casework.services import intake

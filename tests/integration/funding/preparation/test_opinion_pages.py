@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance
+from app.funding.applications.domain.states import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import ApplicationFile
 from app.funding.preparation.services.opinions import rounds
 from app.kernel.core.actor import Role

@@ -5,8 +5,8 @@ from datetime import date, timedelta
 import pytest
 from sqlalchemy import select
 
-from app.funding.applications.domain import OpinionState, Stance
 from app.funding.applications.domain.opinions import Channel
+from app.funding.applications.domain.states import OpinionState, Stance
 from app.funding.casework.services import reminders
 from app.funding.preparation import documents, queries
 from app.funding.preparation.domain import Ground

@@ -13,7 +13,7 @@ from app.association.reminders import services as reminders
 from app.documents.files import services as files
 from app.documents.screening.models import FileScan
 from app.funding.applications import services as applications
-from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.domain.states import OpinionState, Stance
 from app.funding.preparation.models import OpinionLink
 from app.funding.preparation.services.opinions import personal_links, rounds
 from app.kernel.core import clock

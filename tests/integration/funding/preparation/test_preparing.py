@@ -6,11 +6,11 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register.services.hooks import list_recusal_hints
 from app.funding.applications import queries as applications
-from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.opinions import Unity
+from app.funding.applications.domain.states import ApplicationState, OpinionState, Stance
 from app.funding.applications.models import CompletionRequest, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.queries import group_meetings as meeting_queries

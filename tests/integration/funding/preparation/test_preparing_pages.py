@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState, Stance
+from app.funding.applications.domain.states import ApplicationState, Stance
 from app.funding.preparation import queries
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.services.opinions import rounds

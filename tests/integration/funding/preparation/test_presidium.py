@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.queries.seats import list_seats_on
 from app.association.organisation.services.features import choose_features
@@ -15,7 +15,8 @@ from app.funding.preparation.queries.summonses import list_points
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services.items.agenda import add_item
 from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting

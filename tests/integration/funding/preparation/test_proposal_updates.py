@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from app.funding.applications.domain import RECEIVED_TITLE, DecisionKind
+from app.funding.applications.domain.states import RECEIVED_TITLE, DecisionKind
 from app.funding.applications.queries import list_attachments
 from app.funding.rulings.queries import find_proposal, read_ruling
 from app.funding.rulings.services.agenda_updates import update_item

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.documents import kinds
-from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import GroupMeeting, Preparation
 from app.funding.applications.queries import filter_readable_ids
 from app.funding.applying.services.submissions import withdraw_application

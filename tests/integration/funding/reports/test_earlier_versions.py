@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select, update
 
 from app.association.register.models import Record
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Collaborator
 from app.kernel.core import clock
 from app.kernel.core.actor import Role

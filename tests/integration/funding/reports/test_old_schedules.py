@@ -2,7 +2,13 @@
 
 from datetime import date
 
-from app.funding.reports import queries, services
+from app.funding.reports import services
+from app.funding.reports.queries.schedules import (
+    get_schedule,
+    list_schedules_since,
+    list_unfinished_schedules,
+    load_reporting_years,
+)
 from tests.factories.reports import create_initiative, send_report
 
 
@@ -17,7 +23,7 @@ def test_only_finished_schedules_are_left_out_and_their_years_stay(db_session, d
     services.mark_past_reports_imported(db_session, initiatives["Imported"])
     send_report(db_session, director, initiatives["Late"], accept=True)
     for name in ("Done", "Recent", "Returned"):
-        while queries.get_schedule(db_session, initiatives[name]).owed:
+        while get_schedule(db_session, initiatives[name]).owed:
             last = send_report(db_session, director, initiatives[name])
     services.return_report(
         db_session,
@@ -28,11 +34,11 @@ def test_only_finished_schedules_are_left_out_and_their_years_stay(db_session, d
         reason="Räkna om.",
     )
 
-    assert list_names(queries.list_unfinished_schedules(db_session)) == ["Late", "Returned"]
-    assert list_names(queries.list_schedules_since(db_session, 2025)) == ["Late", "Recent", "Returned"]
-    assert list_names(queries.list_schedules_since(db_session, 2012)) == ["Late", "Recent", "Returned"]
-    assert list_names(queries.list_schedules_since(db_session, 2011)) == ["Done", "Late", "Recent", "Returned"]
-    assert queries.load_reporting_years(db_session, date(2025, 3, 1)) == (
+    assert list_names(list_unfinished_schedules(db_session)) == ["Late", "Returned"]
+    assert list_names(list_schedules_since(db_session, 2025)) == ["Late", "Recent", "Returned"]
+    assert list_names(list_schedules_since(db_session, 2012)) == ["Late", "Recent", "Returned"]
+    assert list_names(list_schedules_since(db_session, 2011)) == ["Done", "Late", "Recent", "Returned"]
+    assert load_reporting_years(db_session, date(2025, 3, 1)) == (
         [2023, 2022, 2017, 2016, 2014, 2013, 2011, 2010],
         2023,
     )

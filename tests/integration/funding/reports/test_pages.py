@@ -13,10 +13,10 @@ from app.association.register.models import Record
 from app.association.reminders import services as reminders
 from app.association.reminders.services import send_due_reminders
 from app.devtools.demo.reporting import invented
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.figures.models import FigureBatch
-from app.funding.reports import queries
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.acceptance import load_reported_costs
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
@@ -74,7 +74,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 ):
     write, send, correct = (f"{first_report_url}/{page}" for page in ("skriv", "skicka", "ratta"))
     public, clerk = f"/beviljade-insatser/{initiative.id}", browser_for(Role.ADMINISTRATOR)
-    sheet = build_sheet(db_session, queries.get_schedule(db_session, initiative), 1)
+    sheet = build_sheet(db_session, schedules.get_schedule(db_session, initiative), 1)
     answers = {
         name: value if isinstance(value, str) else sheet.questions[name].format_answer(value)
         for name, value in invented(sheet).items()
@@ -182,13 +182,13 @@ def test_report_visibility_depends_on_role_and_confidentiality(
 
 def test_final_report_covers_whole_period(db_session, office, initiative, clock, browser_for):
     clock.stop("2018-09-03T12:00")
-    assert len(queries.list_overdue_reports(db_session, initiative, date(2018, 9, 3))) == 3
+    assert len(schedules.list_overdue_reports(db_session, initiative, date(2018, 9, 3))) == 3
     for _ in range(2):
         send_report(db_session, office, initiative, accept=True)
     used = {("Personal", 2017): 10_000_000, ("Personal", 2018): 7_000_000}
     send_report(db_session, office, initiative, used)
     assert not load_reported_costs(db_session, initiative).is_final
-    assert queries.list_overdue_reports(db_session, initiative, date(2018, 9, 3)) == []
+    assert schedules.list_overdue_reports(db_session, initiative, date(2018, 9, 3)) == []
     send_report(db_session, office, create_initiative(db_session, office, "Kunskap", direction="structural"))
     clerk, final = browser_for(Role.DIRECTOR), f"/insatser/{initiative.id}/rapporter/3"
     for words in ("Deltagare under hela tiden", "36 av 69 avslutade", "30 000 kr av det beviljade"):
@@ -255,7 +255,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
 ):
     def is_late():
         db_session.expire_all()
-        return bool(queries.list_overdue_reports(db_session, initiative, today()))
+        return bool(schedules.list_overdue_reports(db_session, initiative, today()))
 
     def is_reminded(day):
         clock.stop(f"{day}T10:00")
@@ -263,7 +263,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
         send_due_reminders(db_session)
         return len(outbox()) > before
 
-    before = queries.get_schedule(db_session, initiative).periods
+    before = schedules.get_schedule(db_session, initiative).periods
     clerk, address = browser_for(Role.DIRECTOR), f"{first_report_url}/mer-tid"
     typed = {"extension-day": "2017-09-29", "extension-reason": "Samordnaren är sjuk."}
     assert owner.post(address, data=typed).status_code == 403
@@ -274,7 +274,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
 
     assert not is_late()
     assert "29 september 2017" in outbox()[-1].body
-    after = queries.get_schedule(db_session, initiative).periods
+    after = schedules.get_schedule(db_session, initiative).periods
     assert [period.ends_on for period in after] == [period.ends_on for period in before]
     assert [is_reminded(day) for day in ("2017-08-22", "2017-09-15", "2017-09-29")] == [False, True, True]
     assert not is_late()

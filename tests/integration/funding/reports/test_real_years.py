@@ -11,8 +11,9 @@ import pytest
 
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.figures.domain.goals import describe_goals_reached
-from app.funding.reports import queries, services
-from app.funding.reports.queries import load_situation
+from app.funding.reports import services
+from app.funding.reports.queries import schedules
+from app.funding.reports.queries.results import load_situation
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.errors import DomainError, format_error
 from tests.factories.reports import create_initiative
@@ -90,7 +91,7 @@ def send_yearly_report(db_session, office, clock):
     def send(name, year, answers, goals=(0, 0)):
         initiative = create_initiative(db_session, office, name, year=year, rhythm=Rhythm.YEAR)
         initiative.goals = [{"goal": f"Provmål {at}"} for at in range(goals[1])]
-        sheet = build_sheet(db_session, queries.get_schedule(db_session, initiative), 1)
+        sheet = build_sheet(db_session, schedules.get_schedule(db_session, initiative), 1)
         rest = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
         rest |= {f"{key}-{part}": "Provtext" for key, part in product(sheet.goals, ("result", "comment"))}
         rest |= {f"{key}-verdict": "reached" if at < goals[0] else "missed" for at, key in enumerate(sheet.goals)}
@@ -108,7 +109,7 @@ def waive_final_report(session, office, initiative):
 
 
 def compute_situation(session, year, least=0):
-    return load_situation(session, queries.list_schedules(session), year=year, today=date(2025, 1, 10), least=least)
+    return load_situation(session, schedules.list_schedules(session), year=year, today=date(2025, 1, 10), least=least)
 
 
 def extract_printed_columns(line):

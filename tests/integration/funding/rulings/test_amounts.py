@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from app.funding.applications.domain import ApplicationOutcome, DecisionKind
+from app.funding.applications.domain.states import ApplicationOutcome, DecisionKind
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, Stage, normalise_ruling
+from app.funding.rulings.domain.ruling import Ruling, Stage, normalise_ruling
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame
 from app.funding.rulings.services.revisions import revise_decision

@@ -9,17 +9,17 @@ from sqlalchemy.exc import DBAPIError, IntegrityError
 
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import change_settings
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
 from app.decisions.matters import queries as matter_queries
 from app.decisions.matters.services import late_rulings
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.preparation.services.board import agenda as agenda_services
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.models import RecordedDecision
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError, EditConflict

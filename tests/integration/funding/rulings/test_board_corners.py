@@ -5,21 +5,22 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import MatterPaper
+from app.association.register.domain.matters import MatterPaper
 from app.association.register.services import hooks as register_hooks
 from app.decisions.matters.services import find_matter
 from app.documents.files import services as files
 from app.funding.agreements import services
-from app.funding.agreements.domain import AgreementState, PlannedReport, SignedBy
+from app.funding.agreements.domain.states import AgreementState, SignedBy
+from app.funding.agreements.domain.terms import PlannedReport
 from app.funding.agreements.queries import drafts
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applying.services.submissions import withdraw_application
 from app.funding.preparation.documents import build_official_letter
 from app.funding.preparation.services.board import agenda as agenda_services
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.models import GrantLine
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import agenda_updates, frame, letters, proposals

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from app.association.accounts.models import Person
 from app.association.organisation.services.features import choose_features
 from app.association.register.models import Record
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.rulings import queries
 from app.kernel.core.features import Feature
 from app.kernel.text.parsing import parse_ore

@@ -11,13 +11,13 @@ import pytest
 from sqlalchemy import select
 
 import app
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register.domain.wording import word_as_release_3
 from app.decisions.matters.services import find_matter
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.screening import queries as screening
-from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.documents import build_official_letter
 from app.funding.preparation.services.board import briefs

@@ -9,9 +9,10 @@ from app.association.register.domain.rulings import Verdict
 from app.decisions.matters.services.between import review_ruling
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
-from app.funding.agreements.domain import PlannedPayment, SignedBy
+from app.funding.agreements.domain.states import SignedBy
+from app.funding.agreements.domain.terms import PlannedPayment
 from app.funding.agreements.queries import drafts, find_agreement
-from app.funding.applications.domain import DecisionKind
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent, RequestState
@@ -20,7 +21,7 @@ from app.funding.payments.services import requests
 from app.funding.payments.services.confirmations import confirm_as_shown
 from app.funding.preparation.services.board.matter import ApplicationMatter
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries.conditions import list_conditions_in_effect
 from app.kernel.core import clock as time
 from app.kernel.core.errors import DomainError

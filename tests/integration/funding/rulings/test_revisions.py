@@ -12,11 +12,12 @@ from app.association.register.services import records as register_records
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
-from app.funding.agreements.domain import AgreementState, PlannedPayment
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.agreements.domain.terms import PlannedPayment
 from app.funding.agreements.queries import drafts
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationKind, ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applying.services import declines
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
@@ -29,7 +30,8 @@ from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjustments, requests
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, Stage, build_clauses, normalise_ruling
+from app.funding.rulings.domain.clauses import build_clauses
+from app.funding.rulings.domain.ruling import Ruling, Stage, normalise_ruling
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.queries import extracts, frame, open_data
 from app.funding.rulings.queries.invariants import list_money_violations

@@ -23,7 +23,7 @@ from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key
 from app.funding.payments.queries import plans
-from app.funding.reports import queries as reports
+from app.funding.reports.queries import access, schedules
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Role
 from app.kernel.database import counters
@@ -80,7 +80,7 @@ def test_imported_initiatives_count_at_once_send_no_reminders_and_can_be_undone(
     assert "kom tidigare: Öppen ingång." in office.get("/rapporter?ar=2025").words
     assert ended_initiative not in payments.list_with_missing_payments(db_session)
     send_due_reminders(db_session)
-    assert (outbox(), reports.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == ([], [])
+    assert (outbox(), schedules.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == ([], [])
     assert "Vägval Björkå finns redan" in upload_for_import(office, TEXT).words
 
     undo_import(office, result_page)
@@ -213,7 +213,7 @@ def test_a_contact_is_the_same_for_the_initiative_and_its_extension(
         db_session.expire_all()
         return (
             [recipient.email for recipient in notifications.list_recipients(db_session, extension)],
-            [email for _, email in reports.list_initiative_recipients(db_session, story.initiative)],
+            [email for _, email in access.list_initiative_recipients(db_session, story.initiative)],
         )
 
     assert "gäller både insatsen och" in story.office.get(page).words

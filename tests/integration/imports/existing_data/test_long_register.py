@@ -7,7 +7,7 @@ from sqlalchemy import select
 from sqlalchemy.exc import OperationalError
 
 from app.association.register import queries as register
-from app.association.register.domain import build_counter_name
+from app.association.register.domain.case_numbers import build_counter_name
 from app.association.register.models import Case
 from app.association.register.services import records as register_records
 from app.imports.existing_data.domain import drafts

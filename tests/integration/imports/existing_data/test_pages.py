@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.services.members import add_body
 from app.imports.existing_data.domain import drafts

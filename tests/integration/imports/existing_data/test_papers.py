@@ -8,10 +8,10 @@ from PIL import Image
 from sqlalchemy import select
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register import queries as register
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Case
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
@@ -21,7 +21,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain, audit_log, counters
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.items.agenda import list_item_entities, load_agenda
 from app.meetings.agenda.services import create_meeting, list_offers
 from app.meetings.legacy_minutes import queries as legacy_minutes

@@ -7,7 +7,7 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record, RecordFile
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
@@ -15,7 +15,7 @@ from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
 from app.decisions.public_minutes import queries as published
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Kind, Verdict
+from app.decisions.public_minutes.domain.findings import Kind, Verdict
 from app.decisions.public_minutes.queries import WITHDRAWN
 from app.documents.files.models import FileVersion
 from app.funding.rulings.queries.open_data import list_public_grants
@@ -25,7 +25,7 @@ from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, secrecy
 from app.kernel.mail import delivery, statuses, transport
 from app.kernel.mail.outbox import Clearance, queue_mail, to_attachment
-from app.meetings.agenda.domain import ItemDetails, ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 from app.meetings.agenda.services.annexes import annex_files, annex_withdrawal
 from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters

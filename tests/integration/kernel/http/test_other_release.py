@@ -7,7 +7,7 @@ from itsdangerous import URLSafeTimedSerializer
 from sqlalchemy import update
 
 from app.association.accounts.models import LoginSession
-from app.funding.applications.domain import OpinionState
+from app.funding.applications.domain.states import OpinionState
 from app.kernel.core import clock
 from tests.factories.people import create_world
 from tests.integration.funding.preparation.preparing_acts import (

@@ -12,8 +12,8 @@ from sqlalchemy import delete, event, func, select
 
 from app.association.register.services import cases as register_cases
 from app.association.reminders import services as reminders
-from app.decisions.notice_board import services as notice_board
 from app.decisions.notice_board.models import Posting
+from app.decisions.notice_board.services import take_down
 from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
 from app.kernel.database import audit_chain, db, engines, time_limits, write_lock
@@ -213,6 +213,6 @@ def test_a_notice_is_taken_down_after_the_try_without_the_lock(as_worker, db_ses
     cycle.record_board_watch(db_session, until=clock.stop("2017-01-15T12:00"))
 
     with as_worker():
-        worker.run_in_transaction(notice_board.take_down_due_notices)
+        worker.run_in_transaction(take_down.take_down_due_notices)
 
     assert db_session.scalar(select(func.count(Posting.down_on))) == 1

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from datetime import time, timedelta
 from typing import Any
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import Record
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
@@ -19,7 +19,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.finance.budget import services as budgets
 from app.finance.budget.services import consultation
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, submissions
@@ -30,12 +30,13 @@ from app.funding.preparation.services.group_meeting import send_summons, summons
 from app.funding.preparation.services.group_meeting.meetings import plan_meetings
 from app.funding.preparation.services.opinions import rounds
 from app.kernel.core import clock
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda, waiting_matters
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import signatures
+from app.meetings.corrections.services.drafts import prepare_correction
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph
@@ -233,9 +234,9 @@ class Decided(Story):
         )
         request = CorrectionRequest(self.noted, self.plant("rättelse"), f"Fel om {self.plant('reason for rättelse')}")
         correction = {"meeting": desk.meeting, "number": self.paragraph.number, "request": request}
-        sha256 = desk.do(corrections.prepare_correction, **correction).sha256
+        sha256 = desk.do(prepare_correction, **correction).sha256
         credentials = build_signing_credentials(desk.session, desk.world.director, PASSWORD)
-        desk.do(corrections.sign_correction, sha256=sha256, credentials=credentials, **correction)
+        desk.do(signatures.sign_correction, sha256=sha256, credentials=credentials, **correction)
 
 
 class Tabled(Story):

@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import AgendaMatter
+from app.association.register.domain.matters import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
 from app.association.register.services import cases as register_cases
-from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
 from app.meetings.agenda.queries.items import agenda as items
 from app.meetings.agenda.services.annexes import annex_files

@@ -7,7 +7,7 @@ from werkzeug.datastructures import MultiDict
 
 from app.association.register.services import cases as register_cases
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import MeetingEvent
+from app.meetings.agenda.domain.meeting.states import MeetingEvent
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.items.agenda import add_item
 from tests.factories import meetings as make

@@ -7,7 +7,8 @@ from app.kernel.core.errors import DomainError, EditConflict, NotFound
 from app.kernel.database import audit_log
 from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.annexes import annex_files

@@ -4,7 +4,7 @@ import pytest
 
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import MeetingEvent
+from app.meetings.agenda.domain.meeting.states import MeetingEvent
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.annexes import annex_files

@@ -5,13 +5,13 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record, RecordFile
 from app.association.register.services import marks as register_marks
 from app.kernel.core.clock import today
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.annexes import annex_offers
 from app.meetings.agenda.services.items.agenda import add_item

@@ -13,7 +13,7 @@ import pytest
 
 from app.config import ROOT
 from app.meetings.agenda import documents
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.annexes import annex_files, annex_offers
 from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters

@@ -19,7 +19,7 @@ from app.kernel.core.state_machine import JobState
 from app.kernel.database import audit_log
 from app.kernel.database.secrecy import FILES
 from app.kernel.mail import delivery, transport
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import ItemAuthor, WithdrawnAnnex
 from app.meetings.agenda.services.annexes import annex_files, annex_withdrawal
 from app.meetings.agenda.services.items import agenda

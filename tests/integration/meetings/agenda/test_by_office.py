@@ -8,7 +8,7 @@ from sqlalchemy import select
 from app.association.organisation.models import Seat
 from app.kernel.core.actor import Role
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import InviteePart
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.queries.summons import deliveries, personal_links
 from app.meetings.agenda.queries.summons.guests import find_convener
 from app.meetings.agenda.services.meeting import planning

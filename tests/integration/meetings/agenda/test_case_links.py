@@ -6,10 +6,10 @@ import pytest
 
 from app.association.register.services.cases import open_case
 from app.association.register.services.hooks import list_recusal_hints
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries.items import agenda

@@ -9,7 +9,7 @@ from app.association.organisation.models import Seat
 from app.association.register.models import Record
 from app.kernel.core import clock as real_clock
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending
 from app.meetings.agenda.queries.summons.replies import list_upcoming_replies
 from app.meetings.agenda.routes.meeting.tasks import list_summons_tasks

@@ -4,7 +4,7 @@ from datetime import date
 
 from sqlalchemy import select
 
-from app.meetings.agenda.domain import ItemDetails
+from app.meetings.agenda.domain.items.agenda import ItemDetails
 from app.meetings.agenda.models import ItemCopy, WaitingMatter
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.items import agenda, requeue, restore_item, waiting_matters

@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.items.agenda import add_item, edit_item
 from app.meetings.agenda.services.meeting import planning

@@ -6,7 +6,7 @@ import pytest
 
 from app.association.organisation.domain.departures import Outcome
 from app.association.organisation.services import departures
-from app.meetings.agenda.domain import InviteePart
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.meeting import planning

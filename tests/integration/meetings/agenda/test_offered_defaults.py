@@ -2,7 +2,7 @@
 
 from datetime import date, time
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.queries import load_minutes
 from tests.factories import meetings as make
 from tests.factories.people import create_person

@@ -11,7 +11,8 @@ from app.association.reminders.services import send_urgent_reminders
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.jobs import worker
-from app.meetings.agenda.domain import MeetingState, ReplyAnswer
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.models import SummonsOpening
 from app.meetings.agenda.queries.items.agenda import list_item_entities
 from app.meetings.agenda.queries.summons import deliveries

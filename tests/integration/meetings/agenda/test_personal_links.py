@@ -13,7 +13,7 @@ from app.association.accounts import services as accounts
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.reminders.services import send_urgent_reminders
@@ -21,8 +21,9 @@ from app.documents.files import services as files
 from app.documents.screening.services.scan_job import scan_next_file
 from app.kernel.core import clock as time
 from app.kernel.mail import outbox as mail_outbox
-from app.meetings.agenda.domain import ItemDetails, ReplyAnswer
+from app.meetings.agenda.domain.items.agenda import ItemDetails
 from app.meetings.agenda.domain.summons.personal_links import MAX_PACKET_BYTES
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.queries.summons.replies import get_reply
 from app.meetings.agenda.services.annexes import annex_files

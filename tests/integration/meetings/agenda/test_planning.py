@@ -9,7 +9,9 @@ from app.association.register import queries as register_queries
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database.audit_log import StateChange
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.meeting import planning

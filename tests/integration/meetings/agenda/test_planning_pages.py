@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.queries.summons import deliveries
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, NEW

@@ -6,7 +6,9 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import ItemKind, MeetingState, ReplyAnswer, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.queries.summons.replies import list_reply_entities
 from app.meetings.agenda.services.items import waiting_matters

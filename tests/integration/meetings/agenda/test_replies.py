@@ -14,7 +14,8 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.kernel.text.emails import Message
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import InviteePart, ReplyAnswer
+from app.meetings.agenda.domain.summons.kinds import InviteePart
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries.summons.replies import get_reply
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.meeting import planning

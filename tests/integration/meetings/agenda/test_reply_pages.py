@@ -10,7 +10,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core.actor import Role
 from app.kernel.core.todo import tasks
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.models import Reply
 from app.meetings.agenda.queries.summons.replies import list_upcoming_replies
 from app.meetings.agenda.services.items import agenda

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from pypdf import PdfReader
 
-from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
+from app.association.register.domain.records import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
@@ -16,7 +16,7 @@ from app.decisions.matters.services.invariants import list_violations
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
 from app.meetings.agenda.queries.items import agenda as items
 from app.meetings.agenda.services.annexes import annex_files, annex_withdrawal
 from app.meetings.agenda.services.items import agenda, reported_records, restore_item, waiting_matters

@@ -7,7 +7,7 @@ import pytest
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemDetails, ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, WaitingReason
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.annexes.annex_withdrawal import set_withdrawn

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.screening.models import FileScan
 from app.kernel.core import clock

@@ -16,7 +16,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.message import build_message
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState, SummonsKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
+from app.meetings.agenda.domain.summons.kinds import SummonsKind
 from app.meetings.agenda.models import Summons
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.queries.summons import deliveries

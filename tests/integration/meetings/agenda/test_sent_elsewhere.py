@@ -10,7 +10,7 @@ from app.association.register.models import Record
 from app.association.reminders.services import send_urgent_reminders
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.items import agenda

@@ -4,7 +4,7 @@ import copy
 
 import pytest
 
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX

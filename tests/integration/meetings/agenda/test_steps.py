@@ -6,7 +6,7 @@ import pytest
 
 from app.association.register.services import cases as register_cases
 from app.kernel.core.clock import STOCKHOLM
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import AgendaItem
 from tests.factories import cycle
 from tests.factories import meetings as make

@@ -4,7 +4,8 @@ from datetime import timedelta
 
 import pytest
 
-from app.meetings.agenda.domain import InviteePart, ReplyAnswer
+from app.meetings.agenda.domain.summons.kinds import InviteePart
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.queries.summons.replies import get_reply
 from app.meetings.agenda.services.items import agenda

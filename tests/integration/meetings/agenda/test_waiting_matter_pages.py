@@ -5,11 +5,11 @@ from io import BytesIO
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.items import agenda, waiting_matters
 from app.meetings.agenda.services.summons import send_summons

@@ -5,14 +5,13 @@ from datetime import date
 import pytest
 from sqlalchemy import select, update
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.models import Seat
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.audit_log import AuditEntry, Recorder
 from app.meetings.agenda import queries, services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
 from app.meetings.agenda.queries.items.agenda import list_item_entities, list_removal_entries
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.items.restore_item import restore_removed

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.meetings.agenda import services
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY, item_id
 
@@ -21,7 +21,8 @@ class TestWorkspace:
         assert member.get(DAY).status_code == 200
 
     def test_panels_from_other_packages_are_shown(self, office, seed):
-        from app.meetings.agenda.domain import Panel, PanelLack, PanelLink
+        from app.kernel.core.panels import PanelLink
+        from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
 
         panel = Panel(
             "Underlag",

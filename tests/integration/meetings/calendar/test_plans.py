@@ -11,7 +11,7 @@ from sqlalchemy.exc import IntegrityError
 from app.association.organisation import queries as organisation
 from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services.summons import send_summons
 from app.meetings.calendar import queries, services

@@ -9,7 +9,7 @@ from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.association.organisation.models import Seat
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record
 from app.association.register.services import marks as register_marks
 from app.documents.files import services as files
@@ -20,10 +20,10 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.services.items.waiting_matters import take_up_matter
-from app.meetings.corrections import queries, services
+from app.meetings.corrections import queries
 from app.meetings.corrections.domain import CorrectionRequest, validate_text_correction
 from app.meetings.corrections.models import Correction, CorrectionProposal
-from app.meetings.corrections.services import signers
+from app.meetings.corrections.services import drafts, registration, signatures, signers
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services.attendance import presence_changes
@@ -46,13 +46,13 @@ def get_paragraph_number(session, meeting):
 
 
 def prepare_correction(session, world, meeting, correction=CORRECTION):
-    return services.prepare_correction(
+    return drafts.prepare_correction(
         session, actor=chair(world), meeting=meeting, number=get_paragraph_number(session, meeting), request=correction
     )
 
 
 def sign_correction(session, world, meeting, correction=CORRECTION, **values):
-    return services.sign_correction(
+    return signatures.sign_correction(
         session,
         **{
             "actor": chair(world),
@@ -145,10 +145,10 @@ def test_rule_unl_director_signs_a_correction_as_director(db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     actor = world.actor(world.director, Role.DIRECTOR)
     number = get_paragraph_number(db_session, meeting)
-    draft = services.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
+    draft = drafts.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
 
     assert draft.context["underskrift"]["roll"] == "förbundschef"
-    again = services.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
+    again = drafts.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
     assert again.sha256 == draft.sha256  # what is shown is what is signed
 
 
@@ -278,12 +278,12 @@ def test_rule_unl_the_database_takes_no_rattelse_of_minutes_that_are_not_atteste
 def test_rule_unl_verification_reports_a_tampered_correction_file(app, db_session, world):
     meeting, _ = cycle.create_attested_minutes(db_session, world)
     correction = sign_correction(db_session, world, meeting)
-    assert services.verify_corrections(db_session)[0].findings == ()
+    assert registration.verify_corrections(db_session)[0].findings == ()
 
     folder = app.extensions["settings"].storage_dir
     (folder / correction.sha256[:2] / correction.sha256).write_bytes(b"something else")
 
-    findings = services.verify_corrections(db_session)[0].findings
+    findings = registration.verify_corrections(db_session)[0].findings
     assert [finding.place for finding in findings] == [f"correction {correction.id}"]
 
 
@@ -295,7 +295,7 @@ def test_rule_unl_second_of_two_concurrent_corrections_is_refused(app, db_sessio
     attempts = []
     for user in people:
         actor = world.actor(user, Role.DIRECTOR)
-        draft = services.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
+        draft = drafts.prepare_correction(db_session, actor=actor, meeting=meeting, number=number, request=CORRECTION)
         attempts.append((actor, draft.sha256, build_signing_credentials(db_session, user, PASSWORD)))
     db_session.commit()
     barrier, codes = threading.Barrier(2), []
@@ -305,7 +305,7 @@ def test_rule_unl_second_of_two_concurrent_corrections_is_refused(app, db_sessio
             barrier.wait()
             try:
                 with db.committing(thread_session):
-                    services.sign_correction(
+                    signatures.sign_correction(
                         thread_session,
                         actor=actor,
                         meeting=thread_session.get_one(Meeting, meeting_id),
@@ -333,7 +333,7 @@ OF_DECISION = CorrectionRequest.of("31 mars", "31 maj", "Fel dag.")
 
 def countersign_as_attester(session, world, meeting, sha256):
     attester = cycle.signers(world)[2]
-    return services.countersign_correction(
+    return signatures.countersign_correction(
         session,
         actor=actor_for(attester),
         meeting=meeting,

@@ -15,10 +15,10 @@ from app.kernel.database.exchange.transfer import ImportRefused
 from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.attendance_list.domain import HEADER
 from app.meetings.attendance_list.queries import list_rows
-from app.meetings.corrections import queries, services
+from app.meetings.corrections import queries
 from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange
-from app.meetings.corrections.services import notes
+from app.meetings.corrections.services import drafts, notes
 from app.meetings.minutes import exchange
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.queries.draft_rows import list_attendances
@@ -190,7 +190,7 @@ def test_a_correction_of_the_first_page_needs_a_reason(db_session, world, meetin
     request = CorrectionRequest("", "", reason="", first_page=FirstPageChange(place="Folkets hus"))
 
     with pytest.raises(DomainError, match=r"correction\.no_reason"):
-        services.prepare_correction(db_session, actor=cycle.office(world), meeting=meeting, number=0, request=request)
+        drafts.prepare_correction(db_session, actor=cycle.office(world), meeting=meeting, number=0, request=request)
 
 
 def test_a_role_and_a_member_are_corrected(db_session, meeting, people, regulars, correct):

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.organisation.services import association as association_services
 from app.kernel.database import edit_conflicts
 from app.meetings.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts, Option

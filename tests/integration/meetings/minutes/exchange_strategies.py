@@ -7,7 +7,9 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from app.meetings.agenda.domain import InviteePart, ItemKind, MeetingState, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.minutes.domain.terms import (
     AttestationMethod,
     Capacity,

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.association.register.models import Record
 from app.decisions.public_minutes import services as publishing
-from app.decisions.public_minutes.domain import Verdict
+from app.decisions.public_minutes.domain.findings import Verdict
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Annex, Meeting

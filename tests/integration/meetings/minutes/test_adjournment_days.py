@@ -14,7 +14,7 @@ from app.decisions.matters.queries import list_signed
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.message import build_message
 from app.kernel.mail.outbox import messages_about
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
 from app.meetings.agenda.queries.items.agenda import list_item_entities
 from app.meetings.calendar.notifications import build_feed

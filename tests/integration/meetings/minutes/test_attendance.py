@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation.models import Seat
 from app.association.organisation.services.board_size import confirm_board_seats
 from app.kernel.core.errors import DomainError, NotFound
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, Ruling
 from app.meetings.minutes.services.attendance import presence_changes, roll_call
 from app.meetings.minutes.services.attendance.roll_call import RosterMark

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle
 

@@ -14,7 +14,7 @@ from app.meetings.minutes.domain.decision.quick_outcomes import is_untouched
 from app.meetings.minutes.models import Paragraph
 from app.site.search import services as search
 from app.site.search.models import SearchWord
-from app.site.search.queries import list_stale
+from app.site.search.queries.results import list_stale
 from tests.integration.meetings.minutes.deliberating_help import NO, PARAGRAPH_NUMBER, save_ballot, save_motion
 
 pytestmark = pytest.mark.both_databases

@@ -7,7 +7,7 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.terms import BallotKind, Choice, MotionKind
 from app.meetings.minutes.models import Attendance, Ballot, Motion, Paragraph, Vote
 from app.meetings.minutes.services import access

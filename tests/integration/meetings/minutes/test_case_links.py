@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services.submissions import withdraw_application
 from app.funding.casework.services.intake import resume_application
 from app.kernel.core.errors import DomainError

@@ -7,7 +7,8 @@ import pytest
 from app.association.register import queries as register
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.services.items import agenda
 from tests.factories import cycle
 

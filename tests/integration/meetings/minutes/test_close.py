@@ -4,7 +4,7 @@ from datetime import time
 
 import pytest
 
-from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision.quick_outcomes import NO_INFORMATION, Shortcut, find_shortcut

@@ -5,12 +5,12 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import WaitingReason
+from app.meetings.agenda.domain.items.agenda import WaitingReason
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.minutes import queries
 from tests.factories import cycle

@@ -5,7 +5,7 @@ from datetime import time
 
 import pytest
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision.quick_outcomes import NO_OTHER_QUESTIONS, Shortcut, find_shortcut
 from app.meetings.minutes.domain.locking.unconfirmed_defaults import with_closing

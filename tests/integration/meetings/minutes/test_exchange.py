@@ -12,7 +12,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, audit_log, db
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import exchange, queries, services
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.signatures import attestation

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import HealthCheck, Phase, given, settings
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.meetings.minutes import exchange
 from tests.factories import people
 from tests.integration.meetings.minutes.exchange_strategies import MEMBERS, meetings

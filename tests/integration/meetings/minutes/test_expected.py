@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.services.summons import replies
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.terms import Mode

@@ -12,7 +12,7 @@ from app.association.register.models import Record
 from app.documents.files import services as files
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.domain.signatures.immediate_attestation import immediate_problems, list_paragraph_signers

@@ -7,7 +7,7 @@ from sqlalchemy import select
 
 from app.kernel.core.errors import DomainError
 from app.kernel.database import counters
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision.standard_clauses import IMMEDIATE_CLAUSE
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph

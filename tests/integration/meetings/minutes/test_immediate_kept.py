@@ -11,7 +11,7 @@ from app.association.accounts import services as accounts
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries, services

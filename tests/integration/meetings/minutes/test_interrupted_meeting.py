@@ -10,8 +10,8 @@ from app.association.organisation.models import Seat
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import FormerMeetingDay
 from app.meetings.agenda.queries.items.agenda import list_annexes, list_removal_entries
 from app.meetings.agenda.services.annexes import annex_files

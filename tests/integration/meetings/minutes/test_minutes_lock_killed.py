@@ -14,7 +14,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.database.counters import Counter
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer

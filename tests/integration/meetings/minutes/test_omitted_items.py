@@ -1,6 +1,6 @@
 """The minutes say why an item in the summons was not treated."""
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.items.agenda import list_item_entities
 from app.meetings.agenda.services.items.agenda import remove_item
 from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome
 from app.meetings.minutes.services.attendance import presence_changes

@@ -6,11 +6,11 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import services
 from app.meetings.minutes.domain.facts import MotionFacts, PropositionFacts

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log
-from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem
 from app.meetings.agenda.queries.items.agenda import list_item_entities
 from app.meetings.agenda.services.items import agenda

@@ -6,7 +6,7 @@ from sqlalchemy import select
 
 from app.documents.files.models import FileVersion
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemDetails
+from app.meetings.agenda.domain.items.agenda import ItemDetails
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.items.agenda import get_item_details

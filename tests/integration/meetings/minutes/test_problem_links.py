@@ -57,7 +57,7 @@ def test_rule_k6_every_place_has_a_page_where_something_takes_focus(app, db_sess
 
 @pytest.mark.parametrize("code", sorted(problem_links.ANCHORS))
 def test_rule_k6_every_anchor_of_a_code_is_named_by_a_rule(code):
-    texts = "".join(path.read_text("utf-8") for path in [*DOMAIN.glob("*.py"), *(ROOT / name for name in SERVICES)])
+    texts = "".join(path.read_text("utf-8") for path in [*DOMAIN.rglob("*.py"), *(ROOT / name for name in SERVICES)])
 
     assert f'"{code}"' in texts or f'"freeze.{code}"' in texts
 

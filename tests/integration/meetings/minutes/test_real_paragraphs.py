@@ -10,7 +10,7 @@ import docx
 import pytest
 
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes import queries

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from app.kernel.core.actor import Role
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling

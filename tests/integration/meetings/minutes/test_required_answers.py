@@ -5,7 +5,7 @@ from sqlalchemy import delete, select
 
 from app.decisions.assignments.models import Commission
 from app.documents.confirmations.models import NoteConfirmation
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import queries
 from app.meetings.minutes.services.locking import minutes_lock

@@ -5,7 +5,7 @@ from io import BytesIO
 import docx
 import pytest
 
-from app.decisions.public_minutes.domain import build_public_snapshot
+from app.decisions.public_minutes.domain.public_text import build_public_snapshot
 from app.documents.files import services as files
 from app.documents.kinds import KALLELSE, PROTOKOLLSUTDRAG
 from app.meetings.agenda.documents import build_summons_context

@@ -5,7 +5,7 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.attendance.roster_text import build_roster, build_roster_at
 from app.meetings.minutes.domain.sentences import presence_sentences
 from tests.factories import seed_minutes as seed

@@ -4,7 +4,7 @@ import pytest
 from sqlalchemy.orm import Session
 
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes.documents import opening_sentences
 from app.meetings.minutes.queries import get_paragraph

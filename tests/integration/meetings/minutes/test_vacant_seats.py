@@ -13,7 +13,7 @@ from app.decisions.matters.routes import findings
 from app.decisions.matters.services import audit
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.services.summons import replies
 from app.meetings.minutes.domain.sentences import presence_sentences
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind

@@ -11,7 +11,7 @@ from app.documents.kinds import BEREDNINGSUNDERLAG, KALLELSE
 from app.kernel.core.actor import Role
 from app.kernel.database.storage import get_storage
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import ItemDetails, ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.services.annexes import annex_files

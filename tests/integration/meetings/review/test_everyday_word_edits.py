@@ -8,7 +8,7 @@ from docx.oxml.ns import nsdecls, qn
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.kernel.text.rich.rich_text import RichText
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.minutes.domain.decision import standard_clauses
 from app.meetings.minutes.domain.decision.decision_draft import draft_from_proposal
 from app.meetings.minutes.domain.terms import Outcome

@@ -13,7 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.paragraphs import paragraph_edits

@@ -14,7 +14,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import StateChange
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.domain.terms import AttestationMethod

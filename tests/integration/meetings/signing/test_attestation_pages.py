@@ -11,7 +11,7 @@ from sqlalchemy import select
 from app.association.organisation.models import Seat
 from app.documents.files import services as files
 from app.kernel.core.todo import tasks
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.services.lifecycle.open_and_close import open_meeting
 from app.meetings.minutes.services.locking import minutes_lock

@@ -11,7 +11,8 @@ from app.association.register.domain.authority import CorrectorRole
 from app.decisions.public_minutes.services import _list_signatures
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import MeetingState, StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.corrections.services import signers as corrections
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.domain.terms import ChangeKind, SignerAbsence

@@ -14,10 +14,10 @@ from app.association.reminders.services import send_urgent_reminders
 from app.decisions.circulation.domain import Audience
 from app.decisions.circulation.services import send_minutes
 from app.decisions.notice_board import queries as notices
-from app.decisions.notice_board.services import register_postings
+from app.decisions.notice_board.services.postings import register_postings
 from app.documents.files.services import read_content
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.documents import list_retyped_passages
 from app.meetings.minutes.queries import find_current_version, get_paragraph
 from app.meetings.minutes.services.locking import minutes_lock

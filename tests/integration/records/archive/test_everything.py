@@ -7,15 +7,15 @@ from lxml import etree
 
 from app.association.organisation.models import Setting
 from app.decisions.notice_board import queries as notice_queries
-from app.decisions.notice_board import services as notice_board
+from app.decisions.notice_board.services import postings
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.decisions.per_capsulam.services import QuestionFacts
 from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.services.locking import minutes_lock
@@ -37,8 +37,8 @@ PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 def correct_paragraph(session, world, meeting):
     chair = world.actor(world.chair, Role.CHAIR)
     number = immediately.get_case_paragraph(session, meeting).number
-    prepared = corrections.prepare_correction(session, actor=chair, meeting=meeting, number=number, request=CORRECTION)
-    return corrections.sign_correction(
+    prepared = drafts.prepare_correction(session, actor=chair, meeting=meeting, number=number, request=CORRECTION)
+    return signatures.sign_correction(
         session,
         actor=chair,
         meeting=meeting,
@@ -98,7 +98,7 @@ def year(db_session, world):
     sign_on_paper(db_session, world, meeting, version)
     board_ids = [board.id for board in create_member_boards(db_session, world)]
     for attested in notice_queries.list_attested_versions(db_session, meeting.id):
-        notice_board.register_postings(
+        postings.register_postings(
             db_session,
             actor=None,
             meeting_id=meeting.id,

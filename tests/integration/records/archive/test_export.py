@@ -13,7 +13,7 @@ from sqlalchemy import delete
 
 from app.association.register.models import Case
 from app.decisions.notice_board.queries import list_version_postings
-from app.decisions.notice_board.services import mark_broken, repost_notice
+from app.decisions.notice_board.services.postings import mark_broken, repost_notice
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import check_seal, request_pdf
 from app.kernel.core.errors import DomainError

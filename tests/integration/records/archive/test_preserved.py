@@ -14,12 +14,12 @@ from lxml import etree
 from sqlalchemy import text
 
 from app.association.accounts.models import OutsideAttempt
-from app.association.register.domain import Confidentiality, RecordDirection
+from app.association.register.domain.records import Confidentiality, RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import CompletionRequest
 from app.funding.payments.services import requests
 from app.kernel.core import clock

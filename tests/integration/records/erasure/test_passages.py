@@ -15,7 +15,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import MESSAGE_KIND
 from app.documents.files.models import PdfCopy
 from app.documents.sealing.models import PdfExport
-from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.domain.states import OpinionState, Stance
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applying.models import SectionComment
 from app.funding.applying.services import collaborators, completions, questions, submissions

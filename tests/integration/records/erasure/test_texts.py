@@ -18,7 +18,7 @@ from app.finance.budget.domain.consultation import Answer, Stance
 from app.finance.budget.services import consultation as consultation_services
 from app.funding.agreements import services as agreements
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import RequestContent

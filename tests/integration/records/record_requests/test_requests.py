@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.association.bounces import services as bounces
 from app.association.register import queries as register_queries
-from app.association.register.domain import CaseState, Confidentiality
+from app.association.register.domain.records import CaseState, Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
@@ -20,7 +20,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox as mail
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items.agenda import add_item
 from app.records.erasure import services as erasure
 from app.records.erasure.domain import Ground, GroundKind, Protection

@@ -13,7 +13,7 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.devtools.bench.saving import list_statements
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
 from app.funding.payments.domain import RequestContent

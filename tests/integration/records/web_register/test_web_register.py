@@ -8,7 +8,7 @@ import pytest
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services.association import change_settings
-from app.association.register.domain import Confidentiality, RecordDirection, RecordFacts
+from app.association.register.domain.records import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records

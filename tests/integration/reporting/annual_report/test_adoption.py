@@ -16,7 +16,7 @@ from app.finance.budget.domain.plan import BudgetItem
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries.items.agenda import list_item_annexes
 from app.meetings.agenda.services.items import agenda

@@ -7,7 +7,7 @@ from io import BytesIO
 import docx
 from PIL import Image
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell

@@ -9,8 +9,8 @@ from app.devtools.demo.reporting import invented
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, iter_tables
-from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
+from app.funding.reports.queries import results, schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
@@ -43,9 +43,9 @@ def test_a_report_is_missing_only_once_a_document_can_expect_it(db_session, worl
     summary, goals = read_annex(db_session)
     assert (summary, goals.remark.startswith("Ingen rapport.")) == ("Utan rapport för året: Bron.", True)
 
-    schedule = report_queries.get_schedule(db_session, initiative)
+    schedule = schedules.get_schedule(db_session, initiative)
     spring, year_end = schedule.period(1), date(2016, 12, 31)
-    assert report_queries.find_report_to_come(schedule, year_end, spring.deadline) == spring
+    assert results.find_report_to_come(schedule, year_end, spring.deadline) == spring
 
 
 def test_unaccepted_participants_are_pointed_out_wherever_they_stand(office, db_session, world, director):
@@ -138,7 +138,7 @@ def test_a_document_locked_without_awaited_goals_changes_only_when_a_report_come
 def test_people_at_courses_are_printed_without_revealing_a_small_group(db_session, world, director):
     for name, attended in (("Kurserna", 717), ("Samtalen", 2)):
         initiative = create_initiative(db_session, director, name, year=2016, direction="structural")
-        sheet = build_sheet(db_session, report_queries.get_schedule(db_session, initiative), 1)
+        sheet = build_sheet(db_session, schedules.get_schedule(db_session, initiative), 1)
         about = {"actor": director, "initiative": initiative, "number": 1}
         report = reports.save_report(db_session, version=0, answers=invented(sheet) | {"attended": attended}, **about)
         reports.send_report(db_session, version=report.version_id, **about)

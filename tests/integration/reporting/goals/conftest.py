@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.kernel.core.actor import Role
 from tests.support import people
 

@@ -16,8 +16,8 @@ from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import outside
 from app.funding.applications.domain.call_form import Rhythm
-from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
@@ -206,7 +206,7 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
 def send_initiative_report(session, office):
     initiative = create_initiative(session, office, "Växthuset", year=2016, rhythm=Rhythm.YEAR)
     initiative.goals = []
-    sheet = build_sheet(session, reports.get_schedule(session, initiative), 1)
+    sheet = build_sheet(session, schedules.get_schedule(session, initiative), 1)
     answers = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
     answers |= {"new-women": 30, "new-men": 25, "from-af": 55, "ended-women": 15, "ended-men": 15}
     answers |= {"why-work-women": 5, "why-work-men": 9, "why-health-women": 10, "why-health-men": 6}

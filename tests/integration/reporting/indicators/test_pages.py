@@ -7,11 +7,11 @@ import docx
 import pytest
 from openpyxl import load_workbook
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.devtools.demo.reporting import invented
-from app.funding.reports import queries as reports
 from app.funding.reports import services as reporting
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -163,7 +163,7 @@ def test_public_initiative_page_shows_accepted_reports(db_session, new_client, o
     assert "Bedömning" in public_text
 
     few = create_initiative(db_session, office, "Liten")
-    sheet = build_sheet(db_session, reports.get_schedule(db_session, few), 1)
+    sheet = build_sheet(db_session, schedules.get_schedule(db_session, few), 1)
     answers = {key: answer for key, answer in invented(sheet).items() if not key.startswith("why-")}
     answers |= {"ended-women": 3, "ended-men": 0, "why-work-women": 3}
     which = {"actor": office, "initiative": few, "number": 1}

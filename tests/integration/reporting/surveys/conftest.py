@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from tests.factories import surveys
 from tests.support import people
 

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks
 from app.kernel.database import secrecy_cache
 from tests.factories import reports, surveys

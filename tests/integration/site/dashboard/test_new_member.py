@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.association.accounts.queries import list_people
-from app.association.organisation.domain import REGULAR_SEATS
+from app.association.organisation.domain.bodies import REGULAR_SEATS
 from app.association.organisation.queries.seats import list_person_seats, list_seats_on
 from app.association.organisation.queries.tasks import list_tasks
 from app.association.organisation.services.board_size import confirm_board_seats

@@ -19,7 +19,7 @@ from app.kernel.core.todo import Task
 from app.kernel.database import audit_log
 from app.kernel.health import heartbeat
 from app.kernel.health.heartbeat import HeartbeatSource
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services.items import agenda
 from tests.conftest import Clock, SignIn

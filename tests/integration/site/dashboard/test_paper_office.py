@@ -8,13 +8,13 @@ from sqlalchemy import select
 
 from app.association.accounts.models import User
 from app.association.reminders import services as reminders
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments.queries import list_requests
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections.models import Correction
 from tests.factories.signatures import small_pdf

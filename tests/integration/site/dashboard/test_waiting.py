@@ -4,7 +4,7 @@ import re
 
 from app.association.reminders.services import send_due_reminders
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.services.summons import replies
 from app.meetings.minutes.services.locking import minutes_lock
 from tests.factories import cycle, meetings

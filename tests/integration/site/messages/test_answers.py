@@ -8,7 +8,7 @@ from sqlalchemy import select
 from app.association.register.services.marks import mark_case
 from app.documents.screening.models import FindingApproval
 from app.documents.screening.queries import list_file_findings, list_unapproved_findings
-from app.funding.applications.domain import OpinionState
+from app.funding.applications.domain.states import OpinionState
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import secrecy

@@ -12,7 +12,7 @@ from app.association.register.services.cases import close_case, open_case
 from app.association.register.services.marks import mark_case
 from app.association.register.services.records import register_record
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState, OpinionState
+from app.funding.applications.domain.states import ApplicationState, OpinionState
 from app.funding.applications.models import Call
 from app.kernel.core import clock
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling

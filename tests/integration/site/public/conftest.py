@@ -4,7 +4,7 @@ import pytest
 from sqlalchemy import select
 
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import Verdict
+from app.decisions.public_minutes.domain.findings import Verdict
 from app.meetings.agenda.models import Meeting
 from tests.factories import board, cycle
 

@@ -8,7 +8,7 @@ from sqlalchemy import func, select, text
 
 from app.association.organisation.models import Setting
 from app.decisions.notice_board import queries
-from app.decisions.notice_board import services as notice_board
+from app.decisions.notice_board.services import postings
 from app.kernel.core import clock as now
 from app.kernel.core.errors import DomainError
 from app.kernel.http.ui import long_date
@@ -94,9 +94,9 @@ def test_reposted_notice_is_emailed_with_its_new_last_day(
     services.queue_notice_emails(db_session)
     [posting] = queries.list_meeting_postings(db_session, meeting.id)
     posting_args = {"actor": cycle.office(world), "meeting_id": meeting.id, "posting_id": posting.id}
-    notice_board.mark_broken(db_session, **posting_args)
+    postings.mark_broken(db_session, **posting_args)
     clock.move(days=1)
-    notice_board.repost_notice(db_session, posted_on=now.today(), **posting_args)
+    postings.repost_notice(db_session, posted_on=now.today(), **posting_args)
     services.queue_notice_emails(db_session)
 
     deadline_texts = [email.body.partition("Sista dagen")[2] for email in outbox()[-2:]]

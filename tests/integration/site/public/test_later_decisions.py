@@ -3,7 +3,7 @@
 import pytest
 
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import Verdict
+from app.decisions.public_minutes.domain.findings import Verdict
 from app.meetings.minutes.services.decision import outcomes
 from app.site.public.domain import format_paragraph_slug
 from tests.factories import cycle

@@ -3,13 +3,13 @@
 from app.association.organisation.models import Setting
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import Kind
+from app.decisions.public_minutes.domain.findings import Kind
 from app.funding.rulings.queries import open_data as grants
 from app.kernel.core import clock as now
 from app.kernel.core.actor import Role
 from app.kernel.http.ui import long_date
-from app.meetings.corrections import services as corrections
 from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.services import drafts, signatures
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.integration.funding.rulings.test_revisions import FULL_GRANT, record_later_paragraph, revise
@@ -167,9 +167,9 @@ def test_a_line_says_that_its_paragraph_is_corrected(client, db_session, world, 
         "number": int(granted.paragraph_label.removeprefix("§ ")),
         "request": correction,
     }
-    sha256 = corrections.prepare_correction(db_session, **correction_args).sha256
+    sha256 = drafts.prepare_correction(db_session, **correction_args).sha256
     credentials = build_signing_credentials(db_session, world.chair, PASSWORD)
-    corrections.sign_correction(db_session, **correction_args, sha256=sha256, credentials=credentials)
+    signatures.sign_correction(db_session, **correction_args, sha256=sha256, credentials=credentials)
     publish()
 
     assert client.get("/beslut").words.count("Paragrafen har rättats") == 1

@@ -16,12 +16,12 @@ from sqlalchemy.orm import Session
 from werkzeug.exceptions import HTTPException
 
 from app.association.accounts.models import User
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import hash_finding_key
+from app.decisions.public_minutes.domain.findings import hash_finding_key
 from app.decisions.public_minutes.queries import list_paragraphs_mentioning, list_published_minutes
 from app.funding.calls import services as calls
 from app.funding.figures.domain.secrecy import UNNAMED

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.domain.settings import SETTINGS
 from app.association.organisation.models import Association, Body
 from app.association.register.services import cases as register_cases
@@ -24,8 +24,8 @@ from app.funding.preparation.models import GroupPoint
 from app.kernel.core.actor import Role
 from app.site.handbook import queries as handbook
 from app.site.navigation.queries import read_catalogue
-from app.site.search import queries
 from app.site.search.domain import Kind
+from app.site.search.queries import results
 from tests.factories.meetings import create_meeting
 from tests.integration.site.search.test_files import MARK
 from tests.support import people
@@ -136,7 +136,7 @@ def test_a_grant_is_one_hit_that_comes_first(demonstrated):
         grant = session.scalars(select(Initiative).filter_by(name="Vägen vidare")).one()
         home, number = f"/insatser/{grant.id}", grant.case.number
         addresses = {home, f"/ansokningar/{grant.application_id}", f"/diarium/{grant.case_id}"}
-        counts = queries.search_index(session, actor, queries.parse_query(session, number)).numbers
+        counts = results.search_index(session, actor, results.parse_query(session, number)).numbers
 
     assert [counts[kind] for kind in (Kind.INITIATIVE, Kind.APPLICATION, Kind.CASE)] == [1, 0, 0]
     for text in ("Vägen vidare", '"Vägen vidare"', number, "attestera Vägen vidare"):
@@ -158,9 +158,9 @@ def test_notes_styrdokument_and_duties_follow_seats_and_secrecy(db_session, dire
 
     def find_kinds(actor):
         db_session.commit()
-        kinds = set(queries.search_index(db_session, actor, queries.parse_query(db_session, "zebra")).numbers)
+        kinds = set(results.search_index(db_session, actor, results.parse_query(db_session, "zebra")).numbers)
         if actor:  # a search by name finds the same, but for duties
-            named = queries.list_by_heading(db_session, actor, queries.parse_query(db_session, "zebrapolicy 1 mars"))
+            named = results.list_by_heading(db_session, actor, results.parse_query(db_session, "zebrapolicy 1 mars"))
             assert {kind for kind, _ in named} == kinds - {Kind.DUTY}
         return kinds
 

@@ -8,14 +8,15 @@ import pytest
 from sqlalchemy import delete, select
 
 from app.association.accounts import services as accounts
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.models import Case
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.kernel.core.actor import Role
-from app.site.search import queries, services
+from app.site.search import services
 from app.site.search.domain import Kind
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
+from app.site.search.queries.results import PAGE_SIZE, is_backfill_complete, parse_query, search_index
 from tests.factories import cycle, people
 from tests.factories.applications import create_application
 from tests.support.races import overtaken
@@ -36,7 +37,7 @@ def find(db_session, world):
 
     def search(text: str, *kinds: Kind, page: int = 1) -> list[tuple[Kind, str]]:
         db_session.commit()
-        results = queries.search_index(db_session, actor, queries.parse_query(db_session, text), kinds, page=page)
+        results = search_index(db_session, actor, parse_query(db_session, text), kinds, page=page)
         assert results.numbers.total() >= len(results.hits)
         return [(kind, document.heading) for kind, document in results.hits]
 
@@ -159,26 +160,26 @@ def test_every_word_must_be_there_and_the_newest_comes_first(db_session, find):
 
 def test_pagination_and_counts_cover_all_hits(db_session, world, find):
     owner = open_case(db_session, "Ärende")
-    for number in range(queries.PAGE_SIZE + 5):
+    for number in range(PAGE_SIZE + 5):
         add_record(db_session, owner, f"Kvartalsrapport nummer {number}")
     open_case(db_session, "Kvartalsrapporter")
 
     pages = [find("kvartalsrapport", page=page) for page in (1, 2, 3)]
     actor = world.actor(world.director, Role.DIRECTOR)
-    words = queries.parse_query(db_session, "kvartalsrapporterna")
-    results = queries.search_index(db_session, actor, words, [Kind.CASE])
+    words = parse_query(db_session, "kvartalsrapporterna")
+    results = search_index(db_session, actor, words, [Kind.CASE])
 
     assert [len(page) for page in pages] == [30, 6, 0]
     assert len(set(pages[0]) | set(pages[1])) == 36
     assert results.numbers == {Kind.RECORD: 35, Kind.CASE: 1}
     assert [kind for kind, _ in results.hits] == [Kind.CASE]
-    assert queries.search_index(db_session, None, words, [Kind.CASE]) == ([], {}, False)
+    assert search_index(db_session, None, words, [Kind.CASE]) == ([], {}, False)
 
 
 def test_entries_with_many_word_forms_do_not_shorten_the_page(db_session, find):
     owner = open_case(db_session, "Ärende")
     many = "samråd samtal samverkan samarbete samordning samsyn samling"
-    for number in range(queries.PAGE_SIZE + 1):
+    for number in range(PAGE_SIZE + 1):
         add_record(db_session, owner, f"{many} {number}")
 
     first, second = (find("sam", Kind.RECORD, page=page) for page in (1, 2))
@@ -226,10 +227,10 @@ def test_draft_is_found_only_by_its_writers(db_session, world, find):
 
     assert find("hemligt") == []
     db_session.commit()
-    words = queries.parse_query(db_session, "hemligt")
+    words = parse_query(db_session, "hemligt")
     applicant_actor = people.Actor(1, applicant.id, applicant.name, frozenset({(Role.APPLICANT, None)}))
-    assert queries.search_index(db_session, applicant_actor, words).numbers == {Kind.APPLICATION: 1}
-    assert queries.search_index(db_session, None, words).numbers == {}
+    assert search_index(db_session, applicant_actor, words).numbers == {Kind.APPLICATION: 1}
+    assert search_index(db_session, None, words).numbers == {}
 
 
 def test_backfill_indexes_rows_that_predate_the_index(app, db_session, find, monkeypatch):
@@ -240,16 +241,16 @@ def test_backfill_indexes_rows_that_predate_the_index(app, db_session, find, mon
     for table in (SearchWord, SearchEntry):
         db_session.execute(delete(table))
     assert find("gammalt") == []
-    assert not queries.is_backfill_complete(db_session)
+    assert not is_backfill_complete(db_session)
     db_session.commit()
 
     assert services.backfill(limit=1) > 0  # the worker's round ends, and the next goes on
-    assert not queries.is_backfill_complete(db_session)
+    assert not is_backfill_complete(db_session)
     db_session.commit()
     services.run_backfill_round()
 
     assert len(find("gammalt")) == 3
-    assert queries.is_backfill_complete(db_session)
+    assert is_backfill_complete(db_session)
     assert set(db_session.scalars(select(SearchFilling.kind))) == set(Kind) - {Kind.FILE}
     db_session.commit()
     assert services.backfill() == 0

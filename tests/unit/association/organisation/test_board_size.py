@@ -5,8 +5,8 @@ from datetime import date
 
 import pytest
 
-from app.association.organisation.domain import Charter
 from app.association.organisation.domain.board_size import BoardRegister, BoardSize, Confirmation, Membership, Tenure
+from app.association.organisation.domain.charter import Charter
 
 START = date(2023, 4, 1)
 END = date(2027, 3, 31)

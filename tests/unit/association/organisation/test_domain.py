@@ -7,16 +7,16 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.association.organisation.domain import (
+from app.association.organisation.domain.board_size import BoardSize
+from app.association.organisation.domain.bodies import PartyType
+from app.association.organisation.domain.charter import (
     SETTING_NAMES,
     Charter,
-    PartyType,
     compute_term,
     diff_from_defaults,
     to_display_patterns,
     to_stored_patterns,
 )
-from app.association.organisation.domain.board_size import BoardSize
 from app.association.organisation.domain.departures import find_successor_id
 from app.association.organisation.domain.seats import (
     SeatFacts,
@@ -158,7 +158,7 @@ def test_a_seat_that_ends_before_it_starts_is_refused_beside_its_last_day() -> N
 
 
 def format_message(error: DomainError) -> str:
-    from app.association.organisation.domain import SENTENCES
+    from app.association.organisation.domain.error_messages import SENTENCES
 
     return SENTENCES[error.code].format_map(error.details)
 

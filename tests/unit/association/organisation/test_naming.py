@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.organisation.domain import format_genitive, format_mid_sentence
+from app.association.organisation.domain.bodies import format_genitive, format_mid_sentence
 
 
 @pytest.mark.parametrize(

@@ -2,11 +2,10 @@
 
 import pytest
 
-from app.association.organisation.domain import (
+from app.association.organisation.domain.charter import Charter, diff_from_defaults
+from app.association.organisation.domain.number_patterns import (
     BodyPattern,
-    Charter,
     check_pattern,
-    diff_from_defaults,
     fill_pattern,
     find_body_pattern,
     format_pattern_for_display,

@@ -6,13 +6,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.association.register import domain
-from app.association.register.domain import CaseEvent, CaseState, Confidentiality, RecordDirection, RecordFacts
+from app.association.register.domain import case_numbers, change_log, error_messages, records
+from app.association.register.domain.records import CaseEvent, CaseState, Confidentiality, RecordDirection, RecordFacts
 from app.kernel.core import days, errors
 from app.kernel.core.errors import DomainError
 
 TODAY = date(2017, 2, 15)
-errors.register_messages(domain.SENTENCES)
+errors.register_messages(error_messages.SENTENCES)
 
 
 def catch_refusal(function, *args, **values) -> DomainError:
@@ -32,9 +32,9 @@ def catch_refusal(function, *args, **values) -> DomainError:
     ],
 )
 def test_rule_o9_case_numbers_follow_the_associations_own_pattern(pattern: str, number: str):
-    domain.check_case_pattern(pattern)
+    case_numbers.check_case_pattern(pattern)
 
-    assert domain.format_case_number(pattern, year=2017, serial=3) == number
+    assert case_numbers.format_case_number(pattern, year=2017, serial=3) == number
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_rule_o9_case_numbers_follow_the_associations_own_pattern(pattern: str, 
     ],
 )
 def test_rule_o9_a_pattern_needs_year_and_serial_and_nothing_else(pattern: str):
-    refusal = catch_refusal(domain.check_case_pattern, pattern)
+    refusal = catch_refusal(case_numbers.check_case_pattern, pattern)
 
     assert (refusal.code, refusal.field) == ("registry.pattern_fields", "case_pattern")
     assert "{år}/{nummer:4}" in errors.format_error(refusal)
@@ -62,7 +62,7 @@ def test_rule_o9_a_pattern_needs_year_and_serial_and_nothing_else(pattern: str):
 
 @pytest.mark.parametrize("pattern", ["{year}/{serial}?", "<{year}>{serial}", "{year}\n{serial}"])
 def test_rule_o9_a_pattern_holds_only_plain_signs(pattern: str):
-    assert catch_refusal(domain.check_case_pattern, pattern).code == "registry.pattern_signs"
+    assert catch_refusal(case_numbers.check_case_pattern, pattern).code == "registry.pattern_signs"
 
 
 @given(
@@ -71,13 +71,13 @@ def test_rule_o9_a_pattern_holds_only_plain_signs(pattern: str):
     st.integers(1, 10**6),
 )
 def test_a_number_can_be_read_back_by_its_pattern(pattern: str, year: int, serial: int):
-    number = domain.format_case_number(pattern, year=year, serial=serial)
+    number = case_numbers.format_case_number(pattern, year=year, serial=serial)
 
-    assert domain.parse_case_number(pattern, number) == (year, serial)
+    assert case_numbers.parse_case_number(pattern, number) == (year, serial)
 
 
 def test_a_number_by_another_pattern_is_not_read():
-    assert domain.parse_case_number("{year}/{serial:04d}", "SF-2017-3") is None
+    assert case_numbers.parse_case_number("{year}/{serial:04d}", "SF-2017-3") is None
 
 
 def build_record_facts(**values) -> RecordFacts:
@@ -95,11 +95,11 @@ def build_record_facts(**values) -> RecordFacts:
     ],
 )
 def test_rule_o2_a_record_lacks_none_of_its_statutory_facts(values, field: str):
-    assert catch_refusal(domain.check_record, build_record_facts(**values), today=TODAY).field == field
+    assert catch_refusal(records.check_record, build_record_facts(**values), today=TODAY).field == field
 
 
 def test_rule_o2_internal_record_needs_no_counterpart():
-    domain.check_record(build_record_facts(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY)
+    records.check_record(build_record_facts(direction=RecordDirection.INTERNAL, counterpart=""), today=TODAY)
 
 
 LATE = [
@@ -123,14 +123,14 @@ LATE = [
 @pytest.mark.parametrize(("dated", "registered_on", "late"), LATE)
 @pytest.mark.parametrize("direction", [RecordDirection.IN, RecordDirection.OUT])
 def test_rule_o1_incoming_or_outgoing_record_is_due_by_the_next_working_day(dated, registered_on, late, direction):
-    assert domain.count_days_late(direction, dated=dated, registered_on=registered_on) == late
-    assert (registered_on <= domain.compute_registration_deadline(dated)) == (late == 0)
+    assert records.count_days_late(direction, dated=dated, registered_on=registered_on) == late
+    assert (registered_on <= records.compute_registration_deadline(dated)) == (late == 0)
 
 
 def test_rule_o1_internal_record_is_never_late():
     day = date(2017, 1, 1)
 
-    assert domain.count_days_late(RecordDirection.INTERNAL, dated=day, registered_on=TODAY) == 0
+    assert records.count_days_late(RecordDirection.INTERNAL, dated=day, registered_on=TODAY) == 0
 
 
 @given(st.dates(date(2000, 1, 1), date(2040, 1, 1)))
@@ -153,8 +153,8 @@ MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", TODAY)
     ],
 )
 def test_rule_o3_a_mark_has_provision_authority_and_day(mark, field: str):
-    assert catch_refusal(domain.check_confidentiality, mark, today=TODAY).field == field
-    domain.check_confidentiality(MARK, today=TODAY)
+    assert catch_refusal(records.check_confidentiality, mark, today=TODAY).field == field
+    records.check_confidentiality(MARK, today=TODAY)
 
 
 @pytest.mark.parametrize(
@@ -168,20 +168,20 @@ def test_rule_o3_a_mark_has_provision_authority_and_day(mark, field: str):
 )
 def test_a_case_is_closed_and_opened_again(state, event, target):
     if target is None:
-        assert catch_refusal(domain.CASE_MACHINE.next_state, state, event, None).code.endswith("not_allowed")
+        assert catch_refusal(records.CASE_MACHINE.next_state, state, event, None).code.endswith("not_allowed")
     else:
-        assert domain.CASE_MACHINE.next_state(state, event, None) is target
+        assert records.CASE_MACHINE.next_state(state, event, None) is target
 
 
 def test_every_state_direction_and_party_has_its_word():
-    assert set(domain.STATE_WORDS) == set(CaseState)
-    assert set(domain.DIRECTION_WORDS) == set(domain.COUNTERPART_WORDS) == set(RecordDirection)
+    assert set(records.STATE_WORDS) == set(CaseState)
+    assert set(records.DIRECTION_WORDS) == set(records.COUNTERPART_WORDS) == set(RecordDirection)
 
 
 def test_only_what_changed_is_kept_for_the_log():
     before, after = {"a": "1", "b": "2"}, {"a": "1", "b": "3"}
 
-    assert domain.diff_fields(before, after) == {"b": ["2", "3"]}
+    assert change_log.diff_fields(before, after) == {"b": ["2", "3"]}
 
 
 def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
@@ -191,7 +191,7 @@ def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
         (at, "=1+1", "a", 'sade "nej; ja"', {}),
     ]
 
-    content = domain.format_log_csv(rows)
+    content = change_log.format_log_csv(rows)
 
     assert content.startswith(b"\xef\xbb\xbf")
     assert content.decode("utf-8-sig").splitlines() == [
@@ -205,19 +205,19 @@ def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
     "text", ["2017/3", "Dnr 2017/0003", "2017-0003", "2017 / 3", "ärende 2017/3.", "Diarienr: 2017\u20110003"]
 )
 def test_a_case_is_found_however_its_number_is_written(text):
-    assert domain.normalize_search_text("{year}/{serial:04d}", text) == "2017/0003"
-    assert domain.normalize_search_text("SF-{year}-{serial}", text) == "SF-2017-3"
+    assert case_numbers.normalize_search_text("{year}/{serial:04d}", text) == "2017/0003"
+    assert case_numbers.normalize_search_text("SF-{year}-{serial}", text) == "SF-2017-3"
 
 
 @pytest.mark.parametrize("text", ["2017-03", "Budget 2017", "2017"])
 def test_search_text_that_is_not_a_case_number_is_unchanged(text):
-    assert domain.normalize_search_text("{year}/{serial:04d}", text) == text
+    assert case_numbers.normalize_search_text("{year}/{serial:04d}", text) == text
 
 
 def test_a_year_may_be_written_with_two_digits():
     pattern = "{serial}/{year:02d}"
 
-    domain.check_case_pattern(pattern)
-    assert domain.format_case_number(pattern, year=2025, serial=14) == "14/25"
-    assert domain.parse_case_number(pattern, "14/25") == (2025, 14)
-    assert domain.parse_case_number(pattern, "14/2025") is None
+    case_numbers.check_case_pattern(pattern)
+    assert case_numbers.format_case_number(pattern, year=2025, serial=14) == "14/25"
+    assert case_numbers.parse_case_number(pattern, "14/25") == (2025, 14)
+    assert case_numbers.parse_case_number(pattern, "14/2025") is None

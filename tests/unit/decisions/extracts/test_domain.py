@@ -4,7 +4,7 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.decisions.circulation.domain import Recipient
 from app.decisions.extracts.domain import (
     MARKS,

@@ -8,7 +8,7 @@ from app.association.register.domain.amounts import list_named_amounts
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.decisions.matters.services import invariants
 from app.decisions.matters.services.recount import PROPOSAL, REJECTION, recount
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change
 from app.meetings.minutes.domain.decision.decision_draft import Draft, DraftClause
 from app.meetings.minutes.domain.facts import (

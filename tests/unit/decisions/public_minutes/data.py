@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from app.decisions.public_minutes.domain import build_public_snapshot
+from app.decisions.public_minutes.domain.public_text import build_public_snapshot
 
 
 def paragraph(number: int = 57, **values: Any) -> dict[str, Any]:

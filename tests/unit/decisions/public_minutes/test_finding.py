@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.decisions.public_minutes.domain import Kind
+from app.decisions.public_minutes.domain.findings import Kind
 from app.decisions.public_minutes.domain.masking import (
     find_sensitive_spans,
     list_findings,

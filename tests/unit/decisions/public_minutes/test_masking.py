@@ -7,24 +7,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.decisions.public_minutes.domain import (
+from app.decisions.public_minutes.domain.findings import (
     Decision,
     Kind,
     Passage,
     SecrecyFinding,
     Verdict,
-    build_anchor,
-    build_search_text,
-    compute_unpublish_day,
-    describe_path,
-    describe_signature,
     explain_mask,
     format_mask,
-    get_text,
     hash_finding_key,
     highlight_matches,
-    iter_texts,
-    word_signatures,
 )
 from app.decisions.public_minutes.domain.masking import (
     apply_masks,
@@ -41,6 +33,16 @@ from app.decisions.public_minutes.domain.masking import (
     map_decisions_in_force,
     snapshot_sha256,
 )
+from app.decisions.public_minutes.domain.public_text import (
+    build_anchor,
+    build_search_text,
+    describe_path,
+    describe_signature,
+    get_text,
+    iter_texts,
+    word_signatures,
+)
+from app.decisions.public_minutes.domain.publication import compute_unpublish_day
 from app.documents.word import parse_prose
 from app.documents.word.prose import cell_text, parse_table, split_spans
 from app.kernel.core.errors import DomainError

@@ -1,6 +1,6 @@
 """The state tags of the page where minutes are published."""
 
-from app.decisions.public_minutes.domain import choose_masking_tag, choose_version_tag
+from app.decisions.public_minutes.domain.publication import choose_masking_tag, choose_version_tag
 
 
 def test_only_the_latest_version_is_published_and_any_may_be_unpublished():

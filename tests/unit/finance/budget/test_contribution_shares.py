@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.finance.budget.domain import contribution_shares
 from app.finance.budget.domain.contribution_shares import Basis, Member, MemberShare, ShareTotals, sum_shares
 from app.kernel.core.errors import DomainError

@@ -1,6 +1,6 @@
 """What a kommun that belongs to no region pays (FinsamL 5 a §)."""
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.finance.budget.domain.contribution_shares import (
     Basis,
     Member,

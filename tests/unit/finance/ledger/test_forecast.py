@@ -9,7 +9,7 @@ from app.finance.books.domain.bookkeeping_file import Balances
 from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSection
 from app.finance.books.domain.outcome import BookMapping, LinePlacement
 from app.finance.budget.domain.plan import BudgetItem
-from app.funding.applications.domain import InitiativeDirection
+from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.ledger.domain import Entry, Measure, Stage
 from app.funding.ledger.domain.activities import EarlyEnd, build_project_activity
 from tests.unit.finance.ledger.test_outlook import AUTUMN, LINES, PLAN, STEPS, YEAR_END, build_entries, outlook

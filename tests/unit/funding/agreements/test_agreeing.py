@@ -5,15 +5,8 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain import (
-    PlannedPayment,
-    PlannedReport,
-    Terms,
-    build_default_payments,
-    build_default_reports,
-    check_terms,
-    follow_ruling,
-)
+from app.funding.agreements.domain.default_plans import build_default_payments, build_default_reports
+from app.funding.agreements.domain.terms import PlannedPayment, PlannedReport, Terms, check_terms, follow_ruling
 from app.funding.applications.domain.budget import ApplicationBudget, Cost
 
 GRANTED = {2017: 300, 2018: 100}

@@ -4,8 +4,9 @@ from itertools import product
 
 import pytest
 
-from app.funding.agreements.domain import AGREEMENT_MACHINE, AgreementEvent, AgreementState
-from app.funding.applications.domain import Access, ApplicationState, WriterPart
+from app.funding.agreements.domain.states import AGREEMENT_MACHINE, AgreementEvent, AgreementState
+from app.funding.applications.domain.access import Access, WriterPart
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.agreements.domain import (
+from app.funding.agreements.domain.terms import (
     GrantedLine,
     PlannedReport,
     list_effective_agreements,

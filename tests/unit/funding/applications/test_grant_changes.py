@@ -7,17 +7,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.agreements.domain import (
-    PlannedPayment,
+from app.funding.agreements.domain.default_plans import (
     build_changed_payments,
     build_changed_reports,
     build_default_reports,
 )
-from app.funding.applications.domain import DecisionKind, grant_changes
+from app.funding.agreements.domain.terms import PlannedPayment
+from app.funding.applications.domain import grant_changes
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.applications.domain.grant_changes import Change, Grant, Topic
+from app.funding.applications.domain.states import DecisionKind
 from app.funding.casework.domain.registration import choose_topic
-from app.funding.rulings.domain import Ruling, Subject, build_change_lines, normalise_end_date, validate_ruling
+from app.funding.rulings.domain.ruling import Ruling, Subject, build_change_lines, normalise_end_date, validate_ruling
 from app.funding.rulings.domain.terms import list_fields
 from app.kernel.core.errors import DomainError
 

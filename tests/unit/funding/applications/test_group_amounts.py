@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.funding.applications.domain import Stance
 from app.funding.applications.domain.group_amounts import Share, derive_position, express_position, validate_share
+from app.funding.applications.domain.states import Stance
 from app.kernel.core.errors import DomainError
 
 APPLIED = {2027: 250_00, 2028: 350_00}

@@ -2,18 +2,17 @@
 
 import pytest
 
-from app.funding.applications.domain import (
+from app.funding.applications.domain.access import Access, WriterPart
+from app.funding.applications.domain.states import (
     APPLICANT_WORDS,
     APPLICATION_MACHINE,
     COMPLETION_MACHINE,
     OFFICE_WORDS,
-    Access,
     ApplicationEvent,
     ApplicationFacts,
     ApplicationState,
     CompletionEvent,
     CompletionState,
-    WriterPart,
     get_applicant_status_label,
 )
 from app.funding.applications.policies import (

@@ -5,8 +5,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.call_form import TailoredForm
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.domain.completions import (
     CompletionEmail,
     map_section_titles,

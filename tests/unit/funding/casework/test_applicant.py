@@ -5,8 +5,8 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain import AgreementState
-from app.funding.applications.domain import ApplicationEvent, ApplicationOutcome, ApplicationState
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState
 from app.funding.applying.domain import ExpectedSchedule
 from app.funding.casework.domain.journey import (
     ApplicantAction,
@@ -15,7 +15,7 @@ from app.funding.casework.domain.journey import (
     get_next_applicant_action,
 )
 from app.funding.casework.domain.status import StatusFacts, get_grant_status
-from app.funding.rulings.domain import OUTCOME_SENTENCES
+from app.funding.rulings.domain.clauses import OUTCOME_SENTENCES
 
 S = ApplicationState
 DRAFT = ApplicantFacts(S.DRAFT, date(2017, 1, 10), {})

@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain import AgreementState
-from app.funding.applications.domain import ApplicationEvent, ApplicationOutcome, ApplicationState
+from app.funding.agreements.domain.states import AgreementState
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState
 from app.funding.casework.domain.journey import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
 
 S, E = ApplicationState, ApplicationEvent

@@ -4,7 +4,12 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from app.funding.applications.domain import ApplicationKind, ApplicationOutcome, ApplicationState, InitiativeDirection
+from app.funding.applications.domain.states import (
+    ApplicationKind,
+    ApplicationOutcome,
+    ApplicationState,
+    InitiativeDirection,
+)
 from app.funding.casework.domain.lists import (
     EXPORT_HEAD,
     ApplicationFilter,

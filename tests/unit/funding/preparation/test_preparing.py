@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.opinions import (
     UNITY_WORDS,
     CountedOpinion,
@@ -15,6 +15,7 @@ from app.funding.applications.domain.opinions import (
     propose_position,
     tally_opinions,
 )
+from app.funding.applications.domain.states import ApplicationState, OpinionState, Stance
 from app.funding.applications.policies import GIVE_OPINION, READ_GROUPS
 from app.funding.preparation.domain import (
     GROUND_WORDS,

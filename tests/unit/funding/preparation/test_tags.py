@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.funding.applications.domain import OpinionState, Stance
+from app.funding.applications.domain.states import OpinionState, Stance
 from app.funding.preparation import domain
 
 

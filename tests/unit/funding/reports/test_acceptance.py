@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements.domain.terms import GrantedLine
 from app.funding.reports.domain import Period
 from app.funding.reports.domain.acceptance import (
     CostQuestion,

@@ -7,7 +7,8 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.agreements.domain import PlannedReport, build_default_reports
+from app.funding.agreements.domain.default_plans import build_default_reports
+from app.funding.agreements.domain.terms import PlannedReport
 from app.funding.reports.domain import Period, ReportState, compute_periods, get_write_blocker
 
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)

@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain import GrantedLine
+from app.funding.agreements.domain.terms import GrantedLine
 from app.funding.figures.domain import BreakdownChoice, Listing, merge_with_default_choices
 from app.funding.figures.domain.display import hide_small_groups
 from app.funding.figures.domain.goals import (

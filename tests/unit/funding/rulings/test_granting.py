@@ -10,17 +10,16 @@ from app.association.register.domain.wording import (
     list_wordings,
     word_as_release_2,
 )
-from app.funding.applications.domain import ApplicationKind, DecisionKind
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
-from app.funding.rulings.domain import (
+from app.funding.applications.domain.states import ApplicationKind, DecisionKind
+from app.funding.rulings.domain.clauses import build_clauses, describe_application
+from app.funding.rulings.domain.ruling import (
     SHARED,
     AppliedLine,
     Ruling,
     Subject,
     build_applied_lines,
-    build_clauses,
     check_amounts,
-    describe_application,
     get_full_amounts,
     normalise_ruling,
     validate_ruling,

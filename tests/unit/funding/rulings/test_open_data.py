@@ -2,8 +2,8 @@
 
 from datetime import date
 
-from app.funding.applications.domain import ApplicationKind
 from app.funding.applications.domain.grant_changes import Topic
+from app.funding.applications.domain.states import ApplicationKind
 from app.funding.rulings.domain.open_data import GrantTotals, PublicGrant, sum_grants
 
 

@@ -10,9 +10,10 @@ from typing import Any
 import openpyxl
 import pytest
 
-from app.funding.applications.domain import DecisionKind
 from app.funding.applications.domain.budget import ApplicationBudget, Cost, Financing, read_budget, serialize_budget
-from app.funding.rulings.domain import (
+from app.funding.applications.domain.states import DecisionKind
+from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
+from app.funding.rulings.domain.ruling import (
     AppliedLine,
     Ruling,
     build_applied_lines,
@@ -20,7 +21,6 @@ from app.funding.rulings.domain import (
     get_full_amounts,
     validate_ruling,
 )
-from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import to_ore
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.funding.applications.domain import DecisionKind, Stance
-from app.funding.rulings.domain import AppliedLine, Ruling
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.funding.rulings.domain.positions import Position, draft_proposal, follow_position
+from app.funding.rulings.domain.ruling import AppliedLine, Ruling
 
 SINGLE = [AppliedLine(0, "Medfinansiering", {2027: 600})]
 YEARS = [AppliedLine(0, "Medfinansiering", {2027: 300, 2028: 300})]

@@ -4,7 +4,8 @@ from datetime import date
 
 import pytest
 
-from app.funding.rulings.domain import DecisionKind, Ruling, Subject, require_years_in_period
+from app.funding.applications.domain.states import DecisionKind
+from app.funding.rulings.domain.ruling import Ruling, Subject, require_years_in_period
 from app.kernel.core.errors import DomainError
 
 SUBJECT = Subject(name="Stegen", organisation="Norsjö kommun", starts_on=date(2027, 3, 1), ends_on=date(2027, 12, 31))

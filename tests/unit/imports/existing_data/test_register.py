@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.association.register.domain import parse_foreign_number
+from app.association.register.domain.case_numbers import parse_foreign_number
 from app.imports.existing_data.domain.rows import Context, list_included_rows
 from app.imports.existing_data.services.register import KIND
 from tests.factories.moving import read_pasted_text

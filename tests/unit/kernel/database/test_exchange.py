@@ -7,7 +7,8 @@ import pytest
 from sqlalchemy import ForeignKey, UniqueConstraint, create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
-from app.kernel.database.exchange import FilePart, Format, Omitted, build_schema
+from app.kernel.database.exchange.formats import FilePart, Format, Omitted
+from app.kernel.database.exchange.json_schema import build_schema
 from app.kernel.database.exchange.transfer import Importer, export_file, parse_file
 from app.kernel.text.json_files import ImportRefused
 

@@ -4,10 +4,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.kernel.text.cleaning import split_att_clauses
-from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
 from app.meetings.agenda.domain.items.agenda import (
+    ItemDetails,
+    ItemKind,
+    StandingPart,
     build_standing_items,
     classify_standing_heading,
     compute_item_labels,

@@ -4,8 +4,8 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.meeting.progress import AgendaFacts, ItemFacts, check_before_sending
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons.revision_text import describe_changes, mark_changes_since_read
 
 

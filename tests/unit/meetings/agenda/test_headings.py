@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.domain.items.heading_words import read_kind
 from app.meetings.agenda.domain.items.headings import read_agenda
 

@@ -5,7 +5,7 @@ from datetime import date, time
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import Hours, minutes_between
+from app.meetings.agenda.domain.meeting.hours import Hours, minutes_between
 
 DAY, NEXT = date(2017, 2, 24), date(2017, 2, 25)
 

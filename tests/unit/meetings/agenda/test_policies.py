@@ -3,8 +3,8 @@
 import pytest
 
 from app.kernel.core.actor import Actor, Role
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.items.agenda import ItemAccess
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER, WRITE_ITEM
 

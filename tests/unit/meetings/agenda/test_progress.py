@@ -5,7 +5,7 @@ from datetime import date, time
 import pytest
 
 from app.kernel.text.sensitive_content import MASKED, SensitiveFinding, SensitiveKind
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.domain.meeting.progress import (
     AgendaFacts,
     ItemFacts,
@@ -14,6 +14,7 @@ from app.meetings.agenda.domain.meeting.progress import (
     scan_summons,
     summarize_before_sending,
 )
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 S = MeetingState
 

@@ -7,10 +7,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.meetings.agenda.domain import MeetingState, ReplyAnswer
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons.replies import (
     COMING,
     Forecast,
+    ReplyAnswer,
     SubstituteChanges,
     SummonedPerson,
     accepts_replies,

@@ -5,7 +5,8 @@ from datetime import date
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import (
+from app.meetings.agenda.domain.meeting.hours import validate_digital_link
+from app.meetings.agenda.domain.meeting.states import (
     AGENDA_OPEN,
     MEETING_MACHINE,
     STATE_WORDS,
@@ -13,10 +14,8 @@ from app.meetings.agenda.domain import (
     MeetingFacts,
     MeetingState,
     is_agenda_shared,
-    is_summons_late,
-    last_summons_day,
-    validate_digital_link,
 )
+from app.meetings.agenda.domain.summons.deadline import is_summons_late, last_summons_day
 
 S, E = MeetingState, MeetingEvent
 READY = MeetingFacts(items=13, recipients=12)

@@ -4,8 +4,9 @@ from datetime import date, time
 from itertools import count
 from typing import Any
 
-from app.association.organisation.domain import Charter
-from app.meetings.agenda.domain import ItemKind, MeetingState
+from app.association.organisation.domain.charter import Charter
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, format_label

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import date, time
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.facts import DayBreak
 from app.meetings.minutes.domain.lifecycle.adjournment_days import check_sittings
 from app.meetings.minutes.domain.locking.unconfirmed_defaults import with_closing

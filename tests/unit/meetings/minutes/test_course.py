@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import Hours
+from app.meetings.agenda.domain.meeting.hours import Hours
 from app.meetings.minutes.domain.decision.outcomes import (
     break_sentences,
     check_break,

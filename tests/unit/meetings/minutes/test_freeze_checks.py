@@ -6,7 +6,7 @@ from datetime import date, time
 import pytest
 
 from app.kernel.text.rich.rich_text import RichText
-from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
 from app.meetings.minutes.domain.locking.freeze_checks import (
     Unfinished,

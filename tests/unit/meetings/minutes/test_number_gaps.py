@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.locking.number_gaps import Gap, UnlistedNumber, find_number_gaps
 from app.meetings.minutes.domain.terms import format_label, format_span_label
 

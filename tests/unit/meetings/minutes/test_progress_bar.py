@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.lifecycle.progress_bar import StepFacts, build_steps
 
 S = MeetingState

@@ -6,7 +6,7 @@ import pytest
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
 from app.kernel.text.clauses import CONDITION_LABEL
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.facts import PropositionFacts
 from app.meetings.minutes.domain.terms import MotionKind
 from app.meetings.minutes.domain.voting.motions import name_motion

@@ -3,9 +3,9 @@
 from dataclasses import replace
 from datetime import date, time
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
 from app.meetings.minutes.domain.attendance.roster_text import (
     build_roster,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.locking.text_checks import list_unrecorded_events, list_unrecorded_outcomes
 from app.meetings.minutes.domain.terms import ChangeKind, ClauseSource

@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.association.reminders.domain import ReminderPlan
 from app.documents.word import parse_prose
 from app.kernel.text.swedish import join_words

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from app.association.organisation.domain import PartyType
+from app.association.organisation.domain.bodies import PartyType
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState

@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 
 from app.decisions.notice_board.domain import AppealPeriod
-from app.decisions.public_minutes.domain import Formality, list_substantive_clauses
-from app.funding.applications.domain import ApplicationOutcome
+from app.decisions.public_minutes.domain.public_text import Formality, list_substantive_clauses
+from app.funding.applications.domain.states import ApplicationOutcome
 from app.site.public.domain import (
     Appeal,
     Award,

@@ -6,18 +6,24 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import AgendaMatter, MatterPaper
+from app.association.register.domain.matters import AgendaMatter, MatterPaper
 from app.decisions.matters import services as matters
-from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationEvent, ApplicationState, grant_changes
+from app.funding.applications.domain import grant_changes
 from app.funding.applications.domain.call_form import FormPreset
+from app.funding.applications.domain.states import (
+    APPLICATION_MACHINE,
+    RECEIVED_TITLE,
+    ApplicationEvent,
+    ApplicationFacts,
+    ApplicationState,
+)
 from app.funding.applications.domain.summary_line import end_sentence, get_one_sentence
 from app.funding.applications.models import Application
 from app.funding.preparation.services.board import briefs
 from app.funding.preparation.services.opinions import rounds
-from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
+from app.funding.rulings.domain import clauses, ruling
 from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.history import load_history
 from app.funding.rulings.services.proposals import list_open_meetings
@@ -60,15 +66,15 @@ def put_on_agenda(
     is_on_agenda = application.state is ApplicationState.ON_AGENDA
     if not is_on_agenda:
         is_completion_open = application_queries.load_access(session, application).completion_open
-        facts = domain.ApplicationFacts(completion_open=is_completion_open, proposal_made=proposal is not None)
+        facts = ApplicationFacts(completion_open=is_completion_open, proposal_made=proposal is not None)
         # Only a check. ``place_on_agenda`` changes the state, through ``ApplicationMatter.on_placed``.
-        domain.APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
+        APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
     meeting = next((candidate for candidate in list_open_meetings(session) if candidate.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")
     if proposal is None:
         raise DomainError("application.no_proposal")
-    applied = ruling_domain.get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
+    applied = ruling.get_full_amounts(ruling_queries.list_applied_lines(session, application.id))
     exceeds_applied = any(line.ore > applied.get((line.year, line.position), 0) for line in proposal.lines)
     if exceeds_applied and not application.topic:  # only a change to a grant has a topic
         raise DomainError("board.proposal_outdated")
@@ -125,7 +131,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
     has typed are left out.
     """
     papers = []
-    new_titles = {domain.RECEIVED_TITLE: f"Ansökan, {application.name}"}
+    new_titles = {RECEIVED_TITLE: f"Ansökan, {application.name}"}
     for submission in application_queries.list_submissions(session, application.id)[:1]:
         is_cover = submission.form.start is FormPreset.FILE and not application.topic
         if not application.is_received_file:
@@ -146,7 +152,7 @@ def build_default_background(session: Session, application: Application) -> str:
     # A proposal without an application has no annex that could say why.
     reason = read_value(answers.get(grant_changes.CHANGE, {}), "reason") if table else get_one_sentence(answers)
     parts = (
-        ruling_domain.describe_application(ruling_queries.build_subject(application), application.applied_ore),
+        clauses.describe_application(ruling_queries.build_subject(application), application.applied_ore),
         end_sentence(reason) if application.is_board_initiated else "",
         f"{application.noun.capitalize()} innebär följande.\n\n{grant_changes.format_table_markup(table)}"
         if table

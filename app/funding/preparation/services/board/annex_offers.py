@@ -7,7 +7,8 @@ from sqlalchemy.orm import Session
 
 from app.funding.preparation import documents
 from app.funding.preparation.queries import group_meetings as meeting_queries
-from app.meetings.agenda.domain import AnnexOffer, ItemKind
+from app.meetings.agenda.domain.annexes.annex_offers import AnnexOffer
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.queries import ItemRow
 
 if TYPE_CHECKING:

@@ -7,17 +7,17 @@ from sqlalchemy.orm import Session
 from app.association.register.services import records as register_records
 from app.documents import kinds
 from app.documents.files import services as files
-from app.funding.applications import domain
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
-from app.funding.applications.domain import ApplicationState, DecisionKind
+from app.funding.applications.domain.states import PENDING, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
 from app.funding.applications.services import record_audit
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import UNNAMED_SIGNATORY
-from app.funding.rulings.domain import Ruling, frame, get_full_amounts
+from app.funding.rulings.domain import frame
+from app.funding.rulings.domain.ruling import Ruling, get_full_amounts
 from app.funding.rulings.queries import agenda as placed_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core import clock
@@ -71,7 +71,7 @@ def _compute_frame_impact(
     )
     if all(year.frame is None for year in years):
         return []
-    if application.state in domain.PENDING:
+    if application.state in PENDING:
         counted = frame_queries.compute_frame_usage(session, application, saved or whole)
     elif saved and application.state is ApplicationState.ON_AGENDA:
         counted = frame_queries.map_agenda_usage(session).get(application.id, {})

@@ -3,7 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationEvent, ApplicationState
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.applying.services import completions

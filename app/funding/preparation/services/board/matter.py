@@ -28,22 +28,22 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import FrameUse, MatterRuling, MatterStage, TermField, Terms, Verdict
 from app.association.register.domain.wording import list_wordings
 from app.decisions.matters.queries import describe_shared, shared_paragraphs
 from app.decisions.matters.services import Effect, Matter
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import UNDECIDED, ApplicationEvent, ApplicationState
+from app.funding.applications.domain.states import UNDECIDED, ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.payments.services import adjustments
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services.board import agenda, early_decision
 from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings import queries
-from app.funding.rulings.domain import OUTCOMES, Ruling, Subject
 from app.funding.rulings.domain import terms as ruling_terms
+from app.funding.rulings.domain.ruling import OUTCOMES, Ruling, Subject
 from app.funding.rulings.queries.agenda import find_placement
 from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.frame import list_frame_uses

@@ -12,21 +12,22 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.rulings import MatterRuling
-from app.funding.applications.domain import RECEIVED_TITLE
+from app.funding.applications.domain.states import RECEIVED_TITLE
 from app.funding.applications.models import Application
 from app.funding.applications.queries import find_application_for_case, get_case_id
 from app.funding.preparation.services.board import briefs
 from app.funding.preparation.services.board.agenda import build_default_background, list_application_papers
 from app.funding.rulings import queries
-from app.funding.rulings.domain import AppliedLine, Ruling, Subject, normalise_ruling, terms
+from app.funding.rulings.domain import terms
 from app.funding.rulings.domain.positions import follow_position
+from app.funding.rulings.domain.ruling import AppliedLine, Ruling, Subject, normalise_ruling
 from app.funding.rulings.queries.agenda import find_placement, is_unsent
 from app.funding.rulings.queries.positions import find_position
 from app.funding.rulings.services import agenda_updates, proposals
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.generated_text import follow_paragraphs
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.queries import list_items_about_case
 from app.meetings.agenda.queries.items.agenda import list_item_annexes
 from app.meetings.agenda.services import update_item

@@ -18,8 +18,8 @@ from app.funding.preparation.services.board.matter import ApplicationMatter
 from app.funding.preparation.services.group_meeting import meeting_page, meetings, recipients, send_summons
 from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import Ruling
 from app.funding.rulings.domain.positions import draft_proposal, needs_division
+from app.funding.rulings.domain.ruling import Ruling
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
 from app.kernel.core import clock
@@ -29,11 +29,12 @@ from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemKind, WaitingReason
+from app.meetings.agenda.domain.items.agenda import ItemKind, WaitingReason
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.queries.items.agenda import list_item_annexes
 
 if TYPE_CHECKING:
-    from app.association.register.domain import MeetingAhead
+    from app.association.register.domain.matters import MeetingAhead
     from app.meetings.agenda.models import Meeting, WaitingMatter
 
 

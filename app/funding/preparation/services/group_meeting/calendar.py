@@ -4,7 +4,7 @@ from datetime import date, time
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import get_hidden_features
 from app.funding.applications.models import GroupMeeting
 from app.funding.applications.policies import KEEP_GROUPS, READ_GROUPS

@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import get_hidden_features
-from app.funding.applications.domain import Access, ApplicationState, DecisionKind, OpinionState, Stance, grant_changes
+from app.funding.applications.domain import grant_changes
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.group_amounts import Share, derive_position, express_position
+from app.funding.applications.domain.states import ApplicationState, DecisionKind, OpinionState, Stance
 from app.funding.applications.domain.summary_line import describe_in_short
 from app.funding.applications.models import Application, Call, GroupMeeting, Preparation
 from app.funding.preparation import queries
@@ -25,7 +27,8 @@ from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services.opinions.member_opinions import can_see_round_opinions
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
+from app.funding.rulings.domain.clauses import summarize_ruling
+from app.funding.rulings.domain.ruling import Ruling, get_full_amounts
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.positions import get_position
 from app.kernel.core import clock

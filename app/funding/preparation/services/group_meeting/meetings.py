@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.services.body_closure import require_active
 from app.association.outgoing.services import map_unreviewed
 from app.association.register.services import records as register_records

@@ -2,8 +2,8 @@
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import Stance
 from app.funding.applications.domain.group_amounts import Share, derive_position, validate_share
+from app.funding.applications.domain.states import Stance
 from app.funding.applications.models import Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.services.board.proposal_updates import following_position

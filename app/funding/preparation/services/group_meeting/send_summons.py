@@ -23,7 +23,7 @@ from app.association.bounces.services import Misaddressed
 from app.association.organisation import queries as organisation
 from app.association.outgoing.services import approve_reviewed_file, check_typed_text
 from app.association.personal_links.services import replace_token
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import cases as register_cases
 from app.association.register.services import records as register_records
 from app.documents.files import services as files

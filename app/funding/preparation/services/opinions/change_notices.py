@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries
-from app.funding.applications.domain import OpinionState
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Application, Opinion, Preparation
 from app.funding.applications.notifications import Recipient
 from app.funding.preparation import domain, notifications, queries

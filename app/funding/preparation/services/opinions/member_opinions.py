@@ -5,9 +5,10 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_genitive
-from app.funding.applications import domain, notifications, policies
-from app.funding.applications.domain import Access, OpinionState, Stance
+from app.association.organisation.domain.bodies import format_genitive
+from app.funding.applications import notifications, policies
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import SETTLED, STANCE_WORDS, OpinionState, Stance
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers
 from app.funding.preparation import queries
@@ -182,7 +183,7 @@ def can_members_see_opinions(round_: Preparation, member_ids: Collection[int], *
     return can_see_opinions(
         own_states=[opinion.state for opinion in relevant_opinions if opinion.member_organisation_id in member_ids],
         others_open=any(opinion.state is OpinionState.OPEN for opinion in relevant_opinions) and not as_board,
-        decided=round_.application.state in domain.SETTLED,
+        decided=round_.application.state in SETTLED,
         concluded=round_.position is not None or bool(round_.meeting and round_.meeting.file_version_id),
     )
 
@@ -192,7 +193,7 @@ def is_report_barred(session: Session, meeting: GroupMeeting, member_ids: Collec
     return any(
         opinion.state is OpinionState.RECUSED and opinion.member_organisation_id in member_ids
         for round_ in queries.list_reported_rounds(session, meeting)
-        if round_.application.state not in domain.SETTLED
+        if round_.application.state not in SETTLED
         for opinion in round_.opinions
     )
 
@@ -210,7 +211,7 @@ def is_recused_in_any(session: Session, reader: Actor | LinkHolder, rounds: Iter
         return False
     for round_ in rounds:
         own_states = [opinion.state for opinion in queries.list_own_opinions(session, round_, reader.person_id)]
-        if OpinionState.RECUSED in own_states and round_.application.state not in domain.SETTLED:
+        if OpinionState.RECUSED in own_states and round_.application.state not in SETTLED:
             return True
     return False
 
@@ -272,5 +273,5 @@ def _format_stance_or_recusal(stance: Stance | None, ground: str) -> str:
 def format_conflict_value(value: Stance | int | str | None) -> str:
     """Format a stance, an amount or a text for the edit conflict page."""
     if isinstance(value, Stance):
-        return domain.STANCE_WORDS[value]
+        return STANCE_WORDS[value]
     return format_kronor(value, unit=False) if isinstance(value, int) else value or ""

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Preparation
 from app.funding.applications.queries import get_application_for_update
 from app.funding.preparation import queries
@@ -12,7 +12,7 @@ from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.services.board import agenda, send_to_board
 from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import normalise_ruling
+from app.funding.rulings.domain.ruling import normalise_ruling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -11,13 +11,13 @@ from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries
 from app.association.outgoing import services as outgoing
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationKind, OpinionState
+from app.funding.applications.domain.states import ApplicationKind, OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applications.notifications import Recipient, build_application_path
 from app.funding.applications.services import get_case_id, record_audit
 from app.funding.preparation import domain, notifications, queries
 from app.funding.preparation.services.opinions import member_opinions, personal_links
-from app.funding.rulings.domain import describe_application
+from app.funding.rulings.domain.clauses import describe_application
 from app.funding.rulings.queries import build_subject
 from app.funding.rulings.queries.history import load_history
 from app.kernel.core import clock

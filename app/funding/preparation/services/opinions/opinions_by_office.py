@@ -5,8 +5,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.funding.applications.domain import OpinionState, Stance
 from app.funding.applications.domain.opinions import CHANNEL_WORDS, Channel
+from app.funding.applications.domain.states import OpinionState, Stance
 from app.funding.applications.models import Opinion
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import IN_OPINION, record_audit, require_no_personal_numbers

@@ -17,7 +17,8 @@ from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.documents.screening import queries as screening
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import Access, OpinionState
+from app.funding.applications.domain.access import Access
+from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Application, ApplicationFile, Opinion, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.domain import LinkHolder
@@ -61,7 +62,7 @@ def issue_link(session: Session, rounds: Sequence[Preparation], seat: SeatRow) -
 def check_request(session: Session, application: Application, body_ids: Sequence[int]) -> SendCheck:
     """Run the pre-send e-mail check for a request for opinions to these groups.
 
-    See ``requests.build_personal_part`` for who gets a personal link.
+    See ``opinion_requests.build_personal_part`` for who gets a personal link.
     """
     person_ids = {
         seat.person_id

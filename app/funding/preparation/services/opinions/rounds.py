@@ -9,10 +9,11 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
-from app.association.register.domain import RecusalHint
-from app.funding.applications import domain as application_domain
+from app.association.register.domain.matters import RecusalHint
 from app.funding.applications import queries
+from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.group_amounts import Share
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState, Stance
 from app.funding.applications.models import Application, Opinion, PositionYear, Preparation
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import IN_OPINION, advance_application, record_audit, require_no_personal_numbers
@@ -29,7 +30,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db, edit_conflicts
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Body
@@ -144,7 +145,7 @@ def assign_to_meeting(session: Session, *, actor: Actor, meeting_id: int, applic
     """
     meeting = meeting_queries.get_group_meeting(session, meeting_id)
     state = queries.get_application(session, application_id).state
-    if state is not application_domain.ApplicationState.REGISTERED:
+    if state is not ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
     return assign_to_group(
         session,
@@ -159,8 +160,8 @@ def assign_to_meeting(session: Session, *, actor: Actor, meeting_id: int, applic
 def _enter_preparation(session: Session, actor: Actor, application: Application, body: Body) -> None:
     """Move the application into preparation, or close its open round if it is there."""
     log_text = f"gav ansökan till {body.name} för beredning"
-    if application.state is not application_domain.ApplicationState.IN_PREPARATION:
-        advance_application(session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text)
+    if application.state is not ApplicationState.IN_PREPARATION:
+        advance_application(session, actor, application, ApplicationEvent.PREPARE, log_text)
         return
     earlier_round = rows.find_open_round_for_update(session, application.id)
     if earlier_round is not None:
@@ -240,7 +241,7 @@ def set_position(
     actor: Actor,
     application_id: int,
     version: int,
-    stance: application_domain.Stance | None,
+    stance: Stance | None,
     ore: int | None = None,
     text: str = "",
     notes: str = "",
@@ -320,7 +321,7 @@ def close_round(
         session,
         actor,
         round_.application,
-        application_domain.ApplicationEvent.MAKE_READY,
+        ApplicationEvent.MAKE_READY,
         f"avslutade beredningen i {round_.group}",
         opinions_open=round_.position is None,
         completion_open=not is_on_agenda and queries.find_open_completion_request(session, application_id) is not None,
@@ -341,12 +342,10 @@ def skip_preparation(session: Session, *, actor: Actor, application_id: int, rea
         raise DomainError("preparation.reason_missing", field="reason")
     application = queries.get_application(session, application_id)
     require_no_personal_numbers(session, get_screening_place(application), IN_OPINION, reason=reason)
-    if application.state is not application_domain.ApplicationState.REGISTERED:
+    if application.state is not ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
     log_text = f"lämnade ansökan till styrelsen utan beredning: {reason}"
-    advance_application(
-        session, actor, application, application_domain.ApplicationEvent.MAKE_READY, log_text, reason=reason
-    )
+    advance_application(session, actor, application, ApplicationEvent.MAKE_READY, log_text, reason=reason)
     return application
 
 
@@ -358,7 +357,7 @@ def reopen_preparation(session: Session, *, actor: Actor, application_id: int) -
     """
     application = queries.get_application(session, application_id)
     log_text = "återupptog beredningen av ansökan"
-    advance_application(session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, log_text)
+    advance_application(session, actor, application, ApplicationEvent.TAKE_BACK, log_text)
     last_round = rows.find_latest_round_for_update(session, application_id)
     if last_round is not None:
         last_round.closed_at = None
@@ -372,7 +371,7 @@ def resume_preparation(session: Session, actor: Actor, application: Application,
         return
     if round_.open:
         log_text = f"återupptog beredningen i {round_.group}"
-        advance_application(session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text)
+        advance_application(session, actor, application, ApplicationEvent.PREPARE, log_text)
         if round_.due_on and round_.due_on < clock.today():
             round_.due_on = None
         if round_.awaits_summons:
@@ -381,7 +380,7 @@ def resume_preparation(session: Session, actor: Actor, application: Application,
             opinion_requests.request_opinions(session, [round_], is_resumed=True)
     elif round_.position is not None and not is_referred_back:
         log_text = f"lämnade ansökan till styrelsen igen, beredd i {round_.group}"
-        advance_application(session, actor, application, application_domain.ApplicationEvent.MAKE_READY, log_text)
+        advance_application(session, actor, application, ApplicationEvent.MAKE_READY, log_text)
 
 
 def map_board_recusal_hints(session: Session, case_ids: Collection[int]) -> dict[int, list[RecusalHint]]:
@@ -409,9 +408,7 @@ def map_board_recusal_hints(session: Session, case_ids: Collection[int]) -> dict
     return hints
 
 
-def list_own_recusal_hints(
-    session: Session, *, access: application_domain.Access, person_id: int, member: str
-) -> tuple[str, ...]:
+def list_own_recusal_hints(session: Session, *, access: Access, person_id: int, member: str) -> tuple[str, ...]:
     """List what suggests that a member organisation, or the person writing, is recused."""
     parties = domain.extract_involved_parties(queries.get_answers(session, access.application_id))
     person = accounts.get_person(session, person_id)

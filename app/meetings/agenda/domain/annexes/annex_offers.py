@@ -16,6 +16,21 @@ from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 if TYPE_CHECKING:
     from app.documents.kinds.kind import DocumentKind
 
+
+@dataclass(frozen=True, slots=True)
+class AnnexOffer:
+    """A stored document that can become an annex to an item, in exactly this version."""
+
+    item_id: int
+    title: str
+    file_version_id: int
+    secrecy: str = ""  # the provision that may apply, else empty
+
+    @property
+    def key(self) -> str:
+        return f"{self.item_id}:{self.file_version_id}"
+
+
 DocumentData = Mapping[str, Any]
 _YEAR = re.compile(r"(?<![\d/-])20\d\d(?![\d/]|-\d\d-)")  # a year that is not part of a case number or a date
 

@@ -8,10 +8,10 @@ from typing import Any
 
 from app.kernel.text.sensitive_content import MASKED, SensitiveFinding, SensitiveKind, scan_data, secrecy_findings
 from app.kernel.text.swedish import join_words, pluralize
-from app.meetings.agenda import domain
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.annexes.annex_references import Remark
 from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT, MeetingState
+from app.meetings.agenda.domain.summons import deadline
 
 _S = MeetingState
 
@@ -80,12 +80,12 @@ RECORD_HELD = NextStep(
 
 def awaits_minutes(state: MeetingState, last_day: date, today: date) -> bool:
     """Say whether the meeting's day has passed and nobody has begun its minutes."""
-    return state in domain.AGENDA_OPEN and last_day < today
+    return state in AGENDA_OPEN and last_day < today
 
 
 def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
     """Return whether the meeting's last day has passed while its summons is unsent."""
-    return state in domain.UNSENT and last_day < today
+    return state in UNSENT and last_day < today
 
 
 LEAD_MEETING = NextStep(
@@ -166,7 +166,7 @@ class AgendaFacts:
 
 def check_before_meeting(facts: AgendaFacts) -> tuple[Lack, ...]:
     """List what is missing before the meeting, most urgent first; nothing once it has begun."""
-    if facts.state not in domain.AGENDA_OPEN:
+    if facts.state not in AGENDA_OPEN:
         return ()
     if awaits_record(facts.state, facts.held_on, facts.today):
         return tuple(_check_has_regulars(facts))
@@ -210,8 +210,8 @@ def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 def _check_summons_deadline(facts: AgendaFacts, place: str, suffix: str) -> Iterator[Lack]:
     """Yield a finding if the summons is late (rule SUM)."""
     days = facts.summons_days
-    if days is not None and domain.is_summons_late(facts.held_on, facts.today, days):
-        day = domain.last_summons_day(facts.held_on, days).isoformat()
+    if days is not None and deadline.is_summons_late(facts.held_on, facts.today, days):
+        day = deadline.last_summons_day(facts.held_on, days).isoformat()
         yield Lack(f"Kallelsen skulle ha skickats senast {day}{suffix}", place, "late")
 
 

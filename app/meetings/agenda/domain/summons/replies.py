@@ -3,10 +3,27 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from enum import StrEnum
 
 from app.association.organisation.domain.quorum import has_quorum
 from app.association.organisation.domain.substitute_order import rank_substitute
-from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, ReplyAnswer
+from app.meetings.agenda.domain.meeting.states import MeetingState
+
+
+class ReplyAnswer(StrEnum):
+    """What somebody answers to a summons."""
+
+    ATTENDS = "attends"
+    DISTANCE = "distance"
+    ABSENT = "absent"
+
+
+ANSWER_WORDS = {
+    ReplyAnswer.ATTENDS: "Kommer",
+    ReplyAnswer.DISTANCE: "Deltar på distans",
+    ReplyAnswer.ABSENT: "Kan inte komma",
+}
+
 
 COMING = frozenset({ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE})
 

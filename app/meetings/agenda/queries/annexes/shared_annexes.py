@@ -14,8 +14,8 @@ from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import FileVersion
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.domain import AGENDA_OPEN, is_agenda_shared
 from app.meetings.agenda.domain.annexes.annex_withdrawal import AnnexStatus
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, is_agenda_shared
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons, WithdrawnAnnex
 from app.meetings.agenda.queries.items.agenda import list_annexes
 from app.meetings.agenda.queries.meeting.meetings import AnnexRow, list_meetings_where

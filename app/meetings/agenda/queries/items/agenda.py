@@ -9,18 +9,19 @@ from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
 from app.association.accounts import queries as accounts
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries.departures import has_given_up
-from app.association.register.domain import CaseState, MeetingAhead
+from app.association.register.domain.matters import MeetingAhead
+from app.association.register.domain.records import CaseState
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.database import audit_log, db, memo, secrecy
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, NOT_OVER, ItemDetails, ItemKind, MeetingState, StandingPart
 from app.meetings.agenda.domain.annexes.annex_references import parse_references
-from app.meetings.agenda.domain.items.agenda import Origin, compute_item_labels
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, Origin, StandingPart, compute_item_labels
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, NOT_OVER, MeetingState
 from app.meetings.agenda.models import (
     ANNEX_ITSELF,
     IS_CARRIED,

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import Document, FileVersion
 from app.kernel.core.hooks import QuestionHook
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, LeftMark, Meeting, QuotedMatter
 from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_items_about_case
 from app.meetings.agenda.queries.meeting.meetings import ItemRow

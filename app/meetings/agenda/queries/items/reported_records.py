@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import get_board
 from app.association.register.models import Record, RecordFile
 from app.kernel.core import clock
-from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.domain.items.reported_records import describe_report
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, WaitingMatter, WithdrawnAnnex
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_where
 

@@ -3,7 +3,7 @@
 from sqlalchemy import ColumnElement, Select, and_, false, or_
 
 from app.kernel.core.hooks import Hook
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem
 
 budget_cases: Hook[[], Select[*tuple[int | None]]] = Hook()

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body
 from app.documents.files.domain import choose_annex_title, format_size
 from app.documents.word import parse_prose
@@ -21,12 +21,14 @@ from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.statuses import DeliveryStatus, derive_status
 from app.kernel.text import json_notation, sensitive_content
-from app.meetings.agenda import domain
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.annexes.annex_mentions import Wording, may_mention
 from app.meetings.agenda.domain.annexes.annex_references import CitingText, Numbering, Reference, Remark
-from app.meetings.agenda.domain.items.agenda import describe_election, is_close
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, StandingPart, describe_election, is_close
+from app.meetings.agenda.domain.meeting import states as state_rules
+from app.meetings.agenda.domain.meeting.hours import Hours
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import SummonsKind
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, NotifiedOccasion, Summons
 
@@ -39,7 +41,7 @@ class MeetingRow(NamedTuple):
     starts_at: time
     ends_at: time
     place: str
-    state: domain.MeetingState
+    state: state_rules.MeetingState
     body_name: str
     calendar_sequence: int
     ends_on: date | None = None
@@ -48,9 +50,9 @@ class MeetingRow(NamedTuple):
     resumes_at: time | None = None
 
     @property
-    def hours(self) -> domain.Hours:
+    def hours(self) -> Hours:
         """The planned start and end."""
-        return domain.Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on, self.resumes_at)
+        return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on, self.resumes_at)
 
 
 class AnnexRow(NamedTuple):
@@ -82,14 +84,14 @@ class ItemRow(NamedTuple):
     annexes: tuple[AnnexRow, ...]
     id: int
     position: int
-    kind: domain.ItemKind
-    standing: domain.StandingPart
+    kind: ItemKind
+    standing: StandingPart
     heading: str
     background: str
     presenter: str
     case_number: str
     sent_as: str  # the number in the summons, empty for an item that is not in it
-    details: domain.ItemDetails
+    details: ItemDetails
     subordinate: bool = False
     added_late: bool = False
     case_id: int | None = None
@@ -160,7 +162,7 @@ class ItemRow(NamedTuple):
         """What the election is for, in Swedish; empty if the item is no election."""
         if self.frozen:
             return self.details.election_of
-        if self.kind is not domain.ItemKind.ELECTION:
+        if self.kind is not ItemKind.ELECTION:
             return ""
         return describe_election(self.details)
 
@@ -219,7 +221,7 @@ class SummonsRow(NamedTuple):
 
     id: int
     version: int
-    kind: domain.SummonsKind
+    kind: SummonsKind
     sent_at: datetime
     sent_by: str
     late: bool
@@ -354,7 +356,7 @@ def _list_outline_columns() -> list[ColumnElement[Any]]:
     items = select(func.count(AgendaItem.id)).where(AgendaItem.meeting_id == Meeting.id, ~AgendaItem.subordinate)
     first_summons = (
         select(Summons.sent_at)
-        .where(Summons.meeting_id == Meeting.id, Summons.kind != domain.SummonsKind.CANCELLATION)
+        .where(Summons.meeting_id == Meeting.id, Summons.kind != SummonsKind.CANCELLATION)
         .order_by(Summons.version)
         .limit(1)
     )
@@ -459,7 +461,7 @@ def list_meetings_in_states(session: Session, states: Iterable[MeetingState]) ->
 
 def list_meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
     """Return the meetings of a body in the order of their days, cancelled ones left out."""
-    return list_meetings_where(session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED)
+    return list_meetings_where(session, Meeting.body_id == body_id, Meeting.state != state_rules.MeetingState.CANCELLED)
 
 
 def find_present_day(session: Session, body_id: int, day: date) -> date | None:
@@ -502,8 +504,8 @@ def list_meetings_to_summon(session: Session, until: date, today: date) -> list[
 
 @prepared
 def _select_meetings_to_summon(*, until: date, today: date) -> Statement:
-    unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
-    summoned = Meeting.state == domain.MeetingState.SUMMONED
+    unsent = and_(Meeting.state.in_(state_rules.UNSENT), Meeting.held_on <= until)
+    summoned = Meeting.state == state_rules.MeetingState.SUMMONED
     was_told = Meeting.id.in_(select(NotifiedOccasion.meeting_id)) & (Meeting.held_on >= today)
-    called_off = Meeting.state.in_(sorted(domain.UNSENT | {MeetingState.CANCELLED})) & was_told
+    called_off = Meeting.state.in_(sorted(state_rules.UNSENT | {MeetingState.CANCELLED})) & was_told
     return _select_meeting_rows().where(or_(unsent, summoned, called_off))

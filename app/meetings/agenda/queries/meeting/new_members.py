@@ -11,7 +11,7 @@ from app.association.accounts.queries import HAS_INVITATION
 from app.association.organisation.models import Seat
 from app.kernel.database import db
 from app.kernel.database.prepared_statements import Statement, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import Meeting
 
 

@@ -13,8 +13,8 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Person
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Occasion, Recipient
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion, map_last_notified
 from app.meetings.agenda.queries.summons import deliveries

@@ -10,8 +10,9 @@ from collections.abc import Mapping
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.meetings.agenda.domain import MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Channel, Occasion
+from app.meetings.agenda.domain.meeting.hours import format_day_with_weekday
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting, NotifiedOccasion
 
 

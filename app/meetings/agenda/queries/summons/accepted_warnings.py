@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 
 from app.documents.confirmations.queries import list_with_answers
 from app.kernel.text.margin_notes import Note, NoteKind
-from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 
 
 def build_question(lack: progress.Lack) -> Note:

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Text, and_, case, cast, exists, func, or_,
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import REGULAR_SEATS, ROLE_WORDS
+from app.association.organisation.domain.bodies import REGULAR_SEATS, ROLE_WORDS
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.seats import SeatRow
@@ -19,7 +19,8 @@ from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.prepared_statements import Statement, prepared
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import UNSENT, InviteePart, MeetingState, SummonsKind
+from app.meetings.agenda.domain.meeting.states import UNSENT, MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteePart, SummonsKind
 from app.meetings.agenda.models import AgendaItem, Invitee, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.queries.items.agenda import AUTOSAVED
 from app.meetings.agenda.queries.meeting.meetings import (

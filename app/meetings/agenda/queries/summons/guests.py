@@ -30,7 +30,8 @@ from app.association.organisation.queries.last_days import select_last_day
 from app.association.register.models import Case
 from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting, UninvitedOfficial
 
 _CONVENING_ROLES = sorted({*OFFICE_ROLES, Role.CHAIR, Role.VICE_CHAIR})

@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, ColumnExpressionArgument, Label, and_, cas
 from sqlalchemy.orm import InstrumentedAttribute, Session, aliased, joinedload
 
 from app.association.accounts.models import Person
-from app.association.organisation.domain import REGULAR_SEATS, BodyKind
+from app.association.organisation.domain.bodies import REGULAR_SEATS, BodyKind
 from app.association.organisation.models import Body, Seat
 from app.association.organisation.queries.last_days import LAST_DAY
 from app.association.organisation.queries.seats import SeatRow
@@ -16,8 +16,9 @@ from app.kernel.core.actor import OFFICE_ROLES, Role
 from app.kernel.database import db
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.domain import InviteePart, MeetingState, ReplyAnswer
-from app.meetings.agenda.domain.summons.replies import SummonedPerson
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteePart
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer, SummonedPerson
 from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.queries.meeting.meetings import Convened
 from app.meetings.agenda.queries.summons.guests import select_part

@@ -16,8 +16,9 @@ from app.documents.files.models import FileVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import QuestionHook
 from app.kernel.database import db, secrecy
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, StandingPart, classify_standing_heading
+from app.meetings.agenda.domain.meeting.hours import format_day_with_weekday
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT, MeetingState
 from app.meetings.agenda.domain.summons.revision_text import COLUMNS
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, Summons
 from app.meetings.agenda.queries.annexes.annex_withdrawal import filter_readable, is_withdrawn

@@ -7,8 +7,8 @@ from flask import flash, request
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse
-from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.domain.annexes.annex_offers import describe_outcome
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.routes import get_authorized_meeting, pages

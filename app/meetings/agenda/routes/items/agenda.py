@@ -20,8 +20,10 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import format_day, pluralize
-from app.meetings.agenda import domain, forms, queries, routes
-from app.meetings.agenda.domain.items.agenda import KIND_WORDS, ItemAccess, format_starting_times
+from app.meetings.agenda import forms, queries, routes
+from app.meetings.agenda.domain.items.agenda import KIND_WORDS, ItemAccess, StandingPart, format_starting_times
+from app.meetings.agenda.domain.meeting import states
+from app.meetings.agenda.domain.summons import deadline
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.agenda.queries.annexes.annex_withdrawal import filter_readable
@@ -45,7 +47,7 @@ def _iter_summary_parts(item: queries.ItemRow, start_time: str) -> Iterator[str]
     """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", whichever apply."""
     if start_time:
         yield start_time
-    if item.standing is domain.StandingPart.NONE:
+    if item.standing is StandingPart.NONE:
         yield KIND_WORDS[item.kind]
     if item.clauses:
         yield pluralize(len(item.clauses), "1 att-sats", "att-satser")
@@ -63,7 +65,7 @@ def agenda(day: date) -> ViewResponse:
     """Show the agenda: editable for the office until the meeting begins, else read-only."""
     meeting = routes.get_authorized_meeting(day, READ_AGENDA)
     may_plan = require_actor().may(PLAN_MEETINGS, meeting)
-    is_open = meeting.state in domain.AGENDA_OPEN
+    is_open = meeting.state in states.AGENDA_OPEN
     if may_plan and is_open:
         return agenda_page.render_sheet(meeting, request.args.get("oppen", type=int))
     items = queries.load_papers(db.session(), meeting, as_draft=may_plan).items
@@ -282,7 +284,7 @@ def item_annexes(day: date, item_id: int) -> ViewResponse:
     _get_item_row_or_404(meeting, item_id)
     if request.method != "POST":
         return agenda_page.redirect_to_item(day, item_id)
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in states.AGENDA_OPEN:
         raise NotFound
     form = forms.AnnexForm()
     if not _save_uploaded_annexes(form, meeting, item_id):
@@ -383,7 +385,7 @@ def edit_annex(day: date, number: int) -> ViewResponse:
         return web.redirect_to("meetings.agenda", day=day)
     back_url = page_helpers.item_url(day, annex_row.item_id)
     exposures = []
-    if domain.is_agenda_shared(meeting.state, meeting.calendar_sequence):
+    if states.is_agenda_shared(meeting.state, meeting.calendar_sequence):
         exposures = readers.list_exposures_of(db.session(), stored_annex)
     if form.run_on_submit(annex_files.edit_annex, meeting=meeting, number=number):
         flash("Bilagan är ändrad.", "success")
@@ -453,7 +455,7 @@ def _get_writable_item_or_404(day: date, item_id: int) -> tuple[Meeting, AgendaI
     meeting = queries.get_meeting_on(session, day)
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
     access = ItemAccess(item_queries.get_remaining_author_ids(session, item.id))
-    if meeting.state not in domain.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
+    if meeting.state not in states.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item
 
@@ -544,7 +546,7 @@ def copy_agenda(day: date) -> ViewResponse:
     """Copy items from the previous meeting's agenda; all are preselected."""
     meeting, session = routes.get_authorized_meeting(day, PLAN_MEETINGS), db.session()
     other_meetings = item_queries.list_meetings_to_copy_from(session, meeting)
-    not_cancelled = (other for other in other_meetings if other.state is not domain.MeetingState.CANCELLED)
+    not_cancelled = (other for other in other_meetings if other.state is not states.MeetingState.CANCELLED)
     source = next((other for other in not_cancelled if other.hours.begins < meeting.hours.begins), None)
     if source is None:
         return _copy_from_imported_minutes(meeting)
@@ -574,7 +576,7 @@ def list_author_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         Task(
             text=f"Skriv underlaget till ”{item.heading}”, sammanträdet {ui.long_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
-            due=domain.last_summons_day(item.meeting.day, settings_queries.get_charter(session).summons_days + 1),
+            due=deadline.last_summons_day(item.meeting.day, settings_queries.get_charter(session).summons_days + 1),
             mine=True,
         )
         for item in item_queries.list_items_written_by(session, actor.person_id, today)

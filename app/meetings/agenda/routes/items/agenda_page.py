@@ -21,12 +21,13 @@ from app.kernel.http import web
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import Form
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import domain, forms, queries, services
-from app.meetings.agenda.domain import PanelLack
+from app.meetings.agenda import forms, queries, services
 from app.meetings.agenda.domain.annexes.annex_offers import OfferButton
 from app.meetings.agenda.domain.annexes.annex_withdrawal import STATUS_WORDS
 from app.meetings.agenda.domain.items.agenda import KIND_WORDS
-from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting import progress, states
+from app.meetings.agenda.domain.meeting.panels import PanelLack
+from app.meetings.agenda.domain.summons import deadline
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries.annexes.shared_annexes import list_shared_annexes
 from app.meetings.agenda.queries.items import agenda as item_queries
@@ -115,7 +116,7 @@ def render_sheet(
         doubtful_ids={item.id for item in facts.items if progress.has_open_doubt(facts, item)},
         waiting=planning.list_waiting_rows(session, meeting),
         lead=charter.proposal_words,
-        last_day=domain.last_summons_day(meeting.day, charter.summons_days),
+        last_day=deadline.last_summons_day(meeting.day, charter.summons_days),
         awaits_record=progress.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         accept=ACCEPT,
         max_upload=settings().max_upload,
@@ -142,7 +143,7 @@ def render_readers_region(item: AgendaItem) -> dict[str, str]:
 def _list_readers_if_marked(item: AgendaItem) -> list[readers.Exposure]:
     """List who reads an item that has a mark, once the agenda has been sent."""
     session = db.session()
-    if not domain.is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):
+    if not states.is_agenda_shared(item.meeting.state, item.meeting.calendar_sequence):
         return []
     return readers.list_exposures_of(session, item) if secrecy.list_grounds(session, item) else []
 
@@ -161,7 +162,7 @@ def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
 
 
 def _build_facts(session: Session, whole: MeetingWhole) -> progress.AgendaFacts:
-    is_unsent = whole.meeting.state in domain.UNSENT
+    is_unsent = whole.meeting.state in states.UNSENT
     summons_days = settings_queries.get_charter(session).summons_days if is_unsent else None
     return accepted_warnings.add_answers(
         session, whole.meeting.id, page_helpers.build_agenda_facts(whole, summons_days)

@@ -13,7 +13,7 @@ from typing import Any
 from flask import flash, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register.domain.funding_cases import FundingCase, states_verdict
 from app.association.register.services import hooks as register_hooks
 from app.kernel.database import db
@@ -21,8 +21,8 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.text.margin_notes import Answer, Note, NoteKind
-from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.domain.items import case_links
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import ItemRow

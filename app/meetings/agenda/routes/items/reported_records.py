@@ -11,8 +11,8 @@ from app.kernel.database import db, secrecy
 from app.kernel.http.authz import requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT
 from app.meetings.agenda.domain.items import reported_records
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT
 from app.meetings.agenda.forms import ReportRecordForm
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS

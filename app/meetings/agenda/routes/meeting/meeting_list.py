@@ -6,7 +6,7 @@ from datetime import date
 from flask import render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import get_hidden_features, list_bodies
 from app.association.organisation.queries.tasks import map_next_steps
 from app.kernel.core import clock
@@ -16,7 +16,8 @@ from app.kernel.core.features import Feature, filter_shown
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, year_tabs
-from app.meetings.agenda import domain, routes, services
+from app.meetings.agenda import routes, services
+from app.meetings.agenda.domain.meeting import states
 from app.meetings.agenda.domain.meeting.calendar import CalendarEntry, group_entries
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.agenda.queries.meeting.meetings import MeetingRow, list_meeting_rows
@@ -47,7 +48,7 @@ def render_list() -> ViewResponse:
     rows = [row for row in list_meeting_rows(session) if actor.may(READ_MEETINGS, row)]
     list_url = url_for("meetings.index")
     with_steps = {url.removeprefix(f"{list_url}/") for url in steps}  # quicker than building every meeting's URL
-    over = [row for row in rows if row.state in domain.FINISHED]
+    over = [row for row in rows if row.state in states.FINISHED]
     folded = {row.id: row.held_on.year for row in over if date_slug(row.held_on) not in with_steps}
     years = {*folded.values(), *(entry.day.year for entry in entries if entry.is_finished)}
     year = request.args.get("ar", min(max(years, default=today.year), today.year), type=int)
@@ -77,15 +78,15 @@ def _list_entries(
     entries = []
     for row in rows:
         hours, place = shown[row.id]
-        is_coming = row.state in domain.NOT_OVER and row.hours.last_day >= today
-        is_summoned = row.state not in domain.UNSENT
+        is_coming = row.state in states.NOT_OVER and row.hours.last_day >= today
+        is_summoned = row.state not in states.UNSENT
         entry = CalendarEntry(
             day=(row.hours.get_resumption_day(today) if is_coming else None) or row.held_on,
             starts_at=hours.starts_at,
             name=row.body_name,
             href=url_for("meetings.workspace", day=row.held_on),
             note=f"{hours.describe_next(today) if is_coming else hours.text}, {place}",
-            tag=(STATE_MARKS[row.state], domain.describe_state(row.state, row.not_held_cause)),
+            tag=(STATE_MARKS[row.state], states.describe_state(row.state, row.not_held_cause)),
             is_coming=is_coming,
             is_finished=row.id in folded,
             is_summoned=is_summoned,

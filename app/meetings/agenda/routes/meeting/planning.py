@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts_queries
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import MEETS, BodyKind
+from app.association.organisation.domain.bodies import MEETS, BodyKind
 from app.association.organisation.domain.offices import Office
 from app.association.organisation.queries import seats as seat_queries
 from app.association.register.services import hooks as register_hooks
@@ -22,12 +22,12 @@ from app.kernel.http import ui
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda import domain, queries, routes, services
-from app.meetings.agenda.domain import ItemKind, WaitingReason
+from app.meetings.agenda import queries, routes, services
 from app.meetings.agenda.domain.items import agenda
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
 from app.meetings.agenda.domain.items.headings import quote_headings
 from app.meetings.agenda.domain.meeting.change_notices import Audience, list_names
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, OPENED
 from app.meetings.agenda.forms import (
     CancelForm,
     CarryForm,
@@ -109,7 +109,7 @@ def _redirect_opened(endpoint: str, day: date) -> ViewResponse:
 def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
-    if meeting.state in domain.OPENED:
+    if meeting.state in OPENED:
         return _redirect_opened("minutes.correct_day", day)
     form = MeetingForm.for_meeting(meeting, _list_conveners(meeting.convener_id))
     if form.validate_on_submit() and (message := form.run_for_result(_save_and_tell, meeting, form)):
@@ -137,7 +137,7 @@ def _save_and_tell(session: Session, meeting: Meeting, form: MeetingForm) -> str
 def cancel(day: date) -> ViewResponse:
     """Ask for a reason, cancel the meeting, and notify those whom Klubba has summoned."""
     meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
-    if meeting.state in domain.OPENED:
+    if meeting.state in OPENED:
         is_due = meeting.held_on <= clock.today()
         return _redirect_opened("minutes.record_not_held" if is_due else "minutes.take_back_opening", day)
     form = CancelForm()
@@ -308,7 +308,7 @@ def drop_matter(day: date, waiting_id: int) -> ViewResponse:
 def wish(day: date) -> ViewResponse:
     """Let a member request an agenda matter; it waits until the office takes it up."""
     meeting = routes.get_authorized_meeting(day, WISH_MATTER)
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), require_actor()
     # the same text submitted twice is one request

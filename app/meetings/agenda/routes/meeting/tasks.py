@@ -7,7 +7,7 @@ from itertools import groupby
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
@@ -16,10 +16,11 @@ from app.kernel.core.todo import Task
 from app.kernel.http import ui
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import UNSENT, MeetingState, last_summons_day
 from app.meetings.agenda.domain.meeting import progress
 from app.meetings.agenda.domain.meeting.change_notices import name_change
+from app.meetings.agenda.domain.meeting.states import UNSENT, MeetingState
 from app.meetings.agenda.domain.summons import replies
+from app.meetings.agenda.domain.summons.deadline import last_summons_day
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_to_summon

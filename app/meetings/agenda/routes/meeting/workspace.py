@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import READ_REGISTER, CasePanel
+from app.association.register.domain.matters import CasePanel
+from app.association.register.domain.permissions import READ_REGISTER
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.panels import PanelLink
@@ -18,11 +19,12 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.mail.statuses import UNDELIVERED_STATES
-from app.meetings.agenda import domain, policies, queries, services
-from app.meetings.agenda.domain import MeetingState, Panel, PanelLack
+from app.meetings.agenda import policies, queries, services
 from app.meetings.agenda.domain.items.agenda import KIND_WORDS
-from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting import progress, states
 from app.meetings.agenda.domain.meeting.change_notices import list_names
+from app.meetings.agenda.domain.meeting.panels import Panel, PanelLack
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.forms import CarryForm, ReinstateForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
@@ -47,7 +49,7 @@ if TYPE_CHECKING:
     from app.association.register.models import Case
 
 
-_SUMMON_ACTION = f"meeting.{domain.MeetingEvent.SUMMON}"
+_SUMMON_ACTION = f"meeting.{states.MeetingEvent.SUMMON}"
 _PAPERS_ENDPOINT = "reading.papers"  # of a package above
 
 
@@ -79,7 +81,7 @@ def workspace(day: date) -> ViewResponse:
     may_plan = actor.may(PLAN_MEETINGS, meeting)
     may_read_agenda = actor.may(READ_AGENDA, meeting)
     whole = deliveries.load_meeting_whole(session, meeting, as_draft=may_plan)
-    summons_days = settings_queries.get_charter(session).summons_days if meeting.state in domain.UNSENT else None
+    summons_days = settings_queries.get_charter(session).summons_days if meeting.state in states.UNSENT else None
     if may_read_agenda and not may_plan and whole.summonses:
         record_opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
@@ -93,12 +95,12 @@ def workspace(day: date) -> ViewResponse:
         "meetings/agenda/workspace.html",
         meeting=meeting,
         whole=whole,
-        held=map_time_and_place(session, [meeting])[meeting.id] if meeting.state in domain.OPENED else None,
+        held=map_time_and_place(session, [meeting])[meeting.id] if meeting.state in states.OPENED else None,
         office=may_plan,
         reads=may_read_agenda,
-        open=meeting.state in domain.AGENDA_OPEN,
-        has_begun=meeting.state in domain.AGENDA_OPEN and meeting.hours.begins <= clock.now(),
-        state_word=domain.describe_state(meeting.state, meeting.not_held_cause),
+        open=meeting.state in states.AGENDA_OPEN,
+        has_begun=meeting.state in states.AGENDA_OPEN and meeting.hours.begins <= clock.now(),
+        state_word=states.describe_state(meeting.state, meeting.not_held_cause),
         notices=[panel.notice for panel in panels if panel.notice],
         state_mark=page_helpers.STATE_MARKS[meeting.state],
         next=next_,
@@ -107,11 +109,11 @@ def workspace(day: date) -> ViewResponse:
         answers=replies_panel,
         reinstating=_build_reinstating(meeting) if may_plan and meeting.state is MeetingState.CANCELLED else None,
         carry_form=_build_carry_form(meeting) if may_plan and meeting.state is MeetingState.CANCELLED else None,
-        panels=[panel for panel in panels if panel.links] if meeting.state in domain.NOT_OVER else (),
+        panels=[panel for panel in panels if panel.links] if meeting.state in states.NOT_OVER else (),
         papers=may_read_agenda
         and not (next_ and next_["endpoint"] == _PAPERS_ENDPOINT)
         and may_open(_PAPERS_ENDPOINT, meeting),
-        may_wish=meeting.state in domain.AGENDA_OPEN and actor.may(policies.WISH_MATTER, meeting),
+        may_wish=meeting.state in states.AGENDA_OPEN and actor.may(policies.WISH_MATTER, meeting),
         kinds=KIND_WORDS,
         times=page_helpers.list_item_start_times(whole.items, meeting.starts_at),
         marks=(may_plan and page_helpers.get_changes_since_summons(whole).marks) or _map_added_late_marks(whole.items),
@@ -213,7 +215,7 @@ def _list_missing(
 
 def _list_undelivered_warnings(whole: MeetingWhole) -> list[PanelLack]:
     """Warn of recipients whom the newest summons did not reach, until the meeting begins."""
-    if whole.meeting.state not in domain.AGENDA_OPEN or not whole.summonses:
+    if whole.meeting.state not in states.AGENDA_OPEN or not whole.summonses:
         return []
     names = [
         recipient.name for recipient in whole.summonses[0].recipients if recipient.letter.state in UNDELIVERED_STATES
@@ -233,7 +235,7 @@ def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     link = PanelLink(
         f"{meeting.body.name} {ui.long_date(meeting.day)}",
         url_for("meetings.workspace", day=meeting.day),
-        state=domain.describe_state(meeting.state, meeting.not_held_cause),
+        state=states.describe_state(meeting.state, meeting.not_held_cause),
         kind=page_helpers.STATE_MARKS[meeting.state],
     )
     return CasePanel("Sammanträde", (link,))

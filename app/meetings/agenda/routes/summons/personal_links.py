@@ -9,8 +9,9 @@ from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse, redirect_to, show_inline
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import MeetingState, format_day_with_weekday
 from app.meetings.agenda.domain.annexes.annex_withdrawal import hide_withdrawn_titles
+from app.meetings.agenda.domain.meeting.hours import format_day_with_weekday
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.domain.summons.personal_links import LINK_LIFETIME, Withheld, redact_summons
 from app.meetings.agenda.domain.summons.revision_text import mark_items
 from app.meetings.agenda.models import Meeting, Summons

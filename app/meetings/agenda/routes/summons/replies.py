@@ -18,8 +18,16 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.rate_limits import client_network
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries, routes
-from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, PanelLack, ReplyAnswer
-from app.meetings.agenda.domain.summons.replies import Forecast, accepts_replies, describe_answer, forecast_quorum
+from app.meetings.agenda.domain.meeting.panels import PanelLack
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.replies import (
+    ANSWER_WORDS,
+    Forecast,
+    ReplyAnswer,
+    accepts_replies,
+    describe_answer,
+    forecast_quorum,
+)
 from app.meetings.agenda.forms import ReplyForm
 from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body

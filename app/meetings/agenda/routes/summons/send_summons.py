@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import check_before_send
 from app.association.bounces.services import is_written_anew
-from app.association.organisation.domain import MANAGE_ASSOCIATION
+from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.association.organisation.queries import settings as settings_queries
 from app.documents.confirmations import queries as confirmations
 from app.documents.files.domain import DOCX
@@ -26,10 +26,12 @@ from app.kernel.mail import statuses
 from app.kernel.mail.outbox import OutboxMessage, get_status
 from app.kernel.text.margin_notes import Note
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import domain, queries, services
+from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain.annexes.annex_withdrawal import hide_withdrawn_titles
 from app.meetings.agenda.domain.meeting import progress
-from app.meetings.agenda.domain.summons import replies, revision_text
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
+from app.meetings.agenda.domain.summons import deadline, replies, revision_text
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
@@ -164,14 +166,14 @@ def summons(day: date) -> ViewResponse:
     meeting = get_authorized_meeting(day, READ_AGENDA)
     if meeting.needs_notes:
         return redirect_to("meetings.workspace", day=day)
-    if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
+    if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in AGENDA_OPEN:
         return _render_preview(meeting, SendForm())
     last_sent = queries.find_last_summons_with_document(db.session(), meeting.id)
     if last_sent is None:
         return render_template(
             "meetings/agenda/unsent.html",
             meeting=meeting,
-            held=meeting.state not in {*domain.AGENDA_OPEN, domain.MeetingState.CANCELLED},
+            held=meeting.state not in {*AGENDA_OPEN, MeetingState.CANCELLED},
             sendings=[*map(page_helpers.build_summons_view, deliveries.list_summonses(db.session(), meeting.id))],
         )
     return _render_sent_summons(meeting, last_sent)
@@ -254,7 +256,7 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
             notes.append(summons_notes.build_unscreened_note(unscreened, whole.annexes))
     if changed and conveners.is_assumed(session, meeting, context["sammankallande"]):
         notes.append(summons_notes.build_convener_note(meeting, context["sammankallande"]))
-    last_guests = [] if previous_summons else guests.list_previous_invitees(session, meeting, domain.InviteePart.OTHER)
+    last_guests = [] if previous_summons else guests.list_previous_invitees(session, meeting, InviteePart.OTHER)
     subject = f"summons:{meeting.id}"
     return form.render(
         "meetings/agenda/summons.html",
@@ -269,8 +271,8 @@ def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         renewed_annexes=renewed_annexes,
         renumbered=page_helpers.add_fix_links(meeting, progress.list_renumbered_references(facts)),
         awaits_record=progress.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
-        late=domain.is_summons_late(meeting.day, clock.today(), summons_days),
-        last_day=domain.last_summons_day(meeting.day, summons_days),
+        late=deadline.is_summons_late(meeting.day, clock.today(), summons_days),
+        last_day=deadline.last_summons_day(meeting.day, summons_days),
         days=summons_days,
         button_label=f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
         if audience.letters
@@ -344,7 +346,7 @@ def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse
     newest_version = newest.version if newest else summons_row.version
     sent_contents = find_sent_papers(db.session(), meeting, summons_row.version)
     # For the office and in the minutes, an annex number may refer to another annex.
-    numbers_may_differ = require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
+    numbers_may_differ = require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in AGENDA_OPEN
     person_id = require_actor().person_id
     last_read, read_at = deliveries.find_previously_opened_summons(
         db.session(), current_summons=summons_row, person_id=person_id

@@ -6,8 +6,8 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda import domain
 from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideSending
 from app.meetings.agenda.forms import OutsideSummonsForm
 from app.meetings.agenda.policies import PLAN_MEETINGS
@@ -22,7 +22,7 @@ from app.meetings.agenda.services.summons.sent_elsewhere import record_outside_s
 def summons_outside(day: date) -> ViewResponse:
     """Record when and how the office sent the summons itself."""
     meeting, today = get_authorized_meeting(day, PLAN_MEETINGS), clock.today()
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in AGENDA_OPEN:
         return redirect_to("meetings.workspace", day=day)
     if progress.awaits_record(meeting.state, meeting.hours.last_day, today):
         return redirect_to("minutes.record_held", day=day)

@@ -11,8 +11,8 @@ from flask import url_for
 
 from app.kernel.text.margin_notes import Answer, Note, NoteKind
 from app.kernel.text.sensitive_content import SensitiveFinding
-from app.meetings.agenda.domain import PanelLack
 from app.meetings.agenda.domain.meeting import progress
+from app.meetings.agenda.domain.meeting.panels import PanelLack
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.summons.accepted_warnings import build_question

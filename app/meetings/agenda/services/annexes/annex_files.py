@@ -12,7 +12,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import OPENED, MeetingState
+from app.meetings.agenda.domain.meeting.states import OPENED, MeetingState
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.items.agenda import changing_annexes, ensure_agenda_open, next_annex_number

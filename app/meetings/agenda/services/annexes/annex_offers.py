@@ -11,8 +11,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import AnnexOffer
 from app.meetings.agenda.domain.annexes.annex_offers import (
+    AnnexOffer,
     OfferButton,
     OfferOutcome,
     ReportOffer,

@@ -21,8 +21,8 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.text.swedish import capfirst, join_words
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import MeetingState, is_agenda_shared
 from app.meetings.agenda.domain.annexes.annex_withdrawal import STATUS_WORDS, AnnexStatus
+from app.meetings.agenda.domain.meeting.states import MeetingState, is_agenda_shared
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, WithdrawnAnnex
 from app.meetings.agenda.queries.annexes import shared_annexes
 from app.meetings.agenda.queries.annexes.shared_annexes import SharedAnnex

@@ -12,7 +12,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import secrecy
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.services.annexes.annex_files import attach_stored_files

@@ -11,7 +11,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
 from app.association.register.services import hooks as register_hooks
@@ -21,11 +21,19 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, edit_conflicts
 from app.kernel.text.cleaning import split_att_clauses
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda import domain, models, queries
+from app.meetings.agenda import models, queries
 from app.meetings.agenda.domain.annexes.annex_mentions import Wording
 from app.meetings.agenda.domain.annexes.annex_references import CitingText, Numbering
 from app.meetings.agenda.domain.items import agenda
 from app.meetings.agenda.domain.items.agenda import StandingItem
+from app.meetings.agenda.domain.meeting.states import (
+    AGENDA_OPEN,
+    MEETING_MACHINE,
+    UNSENT,
+    MeetingEvent,
+    MeetingFacts,
+    MeetingState,
+)
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_of_body
 from app.meetings.agenda.services.annexes import annex_references
@@ -35,7 +43,7 @@ from app.meetings.legacy_minutes import queries as legacy_minutes
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
 
-_MINUTES_OPEN_STATES = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING})
+_MINUTES_OPEN_STATES = frozenset({MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING})
 
 
 @contextmanager
@@ -56,7 +64,7 @@ def syncing_previous_minutes(session: Session, *, actor: Actor | None, body_id: 
         )
         if meeting.state in _MINUTES_OPEN_STATES:
             previous_changed(session, meeting.id, update_clause)
-        if meeting.state in domain.AGENDA_OPEN:
+        if meeting.state in AGENDA_OPEN:
             if new_name and not old_name and meeting.body.kind is not BodyKind.BOARD:
                 _add_previous_minutes_item(session, actor, meeting, new_name)
             _update_previous_minutes_items(session, actor, meeting, update_clause)
@@ -83,7 +91,7 @@ def _update_previous_minutes_items(
     """Update outdated att-satser in the item on the previous minutes, and log it."""
     for item in item_queries.list_item_entities(session, meeting.id):
         outdated_clauses = [clause for clause in item.clauses if update_clause(clause.text) != clause.text]
-        if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not outdated_clauses:
+        if item.standing is not agenda.StandingPart.PREVIOUS_MINUTES or not outdated_clauses:
             continue
         for clause in outdated_clauses:
             clause.text = update_clause(clause.text)
@@ -100,7 +108,7 @@ def _add_previous_minutes_item(
     items = item_queries.list_item_entities(session, meeting.id)
     charter = settings_queries.get_charter(session)
     standing_items = agenda.build_standing_items(charter.fixed_items, previous_name)
-    previous_minutes = domain.StandingPart.PREVIOUS_MINUTES
+    previous_minutes = agenda.StandingPart.PREVIOUS_MINUTES
     standing_parts = [standing_item.standing for standing_item in standing_items]
     if previous_minutes not in standing_parts or any(item.standing is previous_minutes for item in items):
         return
@@ -136,7 +144,7 @@ def changing_annexes(session: Session, meeting: models.Meeting, *, added: models
     yield
     session.flush()
     annexes = item_queries.list_annex_entities(session, meeting.id)
-    if meeting.state in domain.UNSENT:  # a number that has been sent is kept
+    if meeting.state in UNSENT:  # a number that has been sent is kept
         _number_in_order(session, annexes)
     after = _map_numberings(annexes)
     for changed_id in sorted({*before, *after}):
@@ -196,7 +204,7 @@ def requeue_matters(session: Session, matters: Iterable[models.WaitingMatter]) -
     session.flush()
 
 
-_transition = audit_log.Transitioner(domain.MEETING_MACHINE)
+_transition = audit_log.Transitioner(MEETING_MACHINE)
 _record_audit = audit_log.Recorder("agenda")
 _audit_item = audit_log.Recorder("agenda_item")
 MAX_PLANNED_MINUTES = 24 * 60  # minutes
@@ -208,12 +216,12 @@ class ItemValues(TypedDict, total=False):
     """An item's editable fields, besides its proposal."""
 
     heading: str
-    kind: domain.ItemKind
+    kind: agenda.ItemKind
     background: str
     presenter: str
     case_id: int | None
     subordinate: bool
-    details: domain.ItemDetails
+    details: agenda.ItemDetails
 
 
 def add_standing_items(session: Session, meeting: models.Meeting) -> None:
@@ -226,7 +234,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     previous_name = map_previous_meeting_names(session, meeting.body_id)[meeting]
     fixed_items = agenda.build_standing_items(charter.fixed_items, previous_name)
     if not previous_name and meeting.body.kind is not BodyKind.BOARD:
-        fixed_items = tuple(item for item in fixed_items if item.standing is not domain.StandingPart.PREVIOUS_MINUTES)
+        fixed_items = tuple(item for item in fixed_items if item.standing is not agenda.StandingPart.PREVIOUS_MINUTES)
     for position, standing_item in enumerate(fixed_items, start=1):
         session.add(build_standing_item_entity(meeting, position, standing_item))
     session.flush()
@@ -238,7 +246,7 @@ def add_item(
     actor: Actor | None,
     meeting: models.Meeting,
     clauses: Iterable[str] = (),
-    standing: domain.StandingPart = domain.StandingPart.NONE,
+    standing: agenda.StandingPart = agenda.StandingPart.NONE,
     added_late: bool = False,
     once: str = "",
     former_id: int | None = None,
@@ -257,7 +265,7 @@ def add_item(
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
             ``meeting.agenda_closed`` once the meeting has begun, unless ``added_late``.
     """
-    columns = _validate_item_values({"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values})
+    columns = _validate_item_values({"heading": "", "kind": agenda.ItemKind.DECISION, "background": "", **values})
     if added_late:
         begin_agenda(session, actor=actor, meeting=meeting)
     else:
@@ -268,8 +276,8 @@ def add_item(
     item.ruling = ruling_to_json(ruling)
     item.clauses = _build_clauses((*item.ruling_texts, *split_att_clauses(clauses)))
     if item.is_close:
-        item.standing = domain.StandingPart.CLOSING
-        item.kind = domain.ItemKind.INFORMATION
+        item.standing = agenda.StandingPart.CLOSING
+        item.kind = agenda.ItemKind.INFORMATION
     item.annex_references = CitingText(Wording(""), ()).edit(item.wording, shown_annexes, {}).to_json()
     _insert_item(session, meeting, item, index)
     origin = {"item": item.id, "form": once} if once else {}
@@ -282,7 +290,7 @@ def _validate_item_values(values: Mapping[str, Any]) -> dict[str, Any]:
     columns = dict(values)
     if not columns["heading"].strip():
         raise DomainError("agenda.no_heading", field="heading")
-    details = columns.pop("details", domain.ItemDetails())
+    details = columns.pop("details", agenda.ItemDetails())
     if details.planned_minutes is not None and not 0 < details.planned_minutes <= MAX_PLANNED_MINUTES:
         raise DomainError("agenda.minutes", field="planned_minutes")
     if details.election_count is not None and details.election_count < 1:
@@ -295,9 +303,9 @@ def _validate_item_values(values: Mapping[str, Any]) -> dict[str, Any]:
     return columns | {"heading": agenda.strip_heading_number(columns["heading"])}
 
 
-def get_item_details(item: models.AgendaItem) -> domain.ItemDetails:
+def get_item_details(item: models.AgendaItem) -> agenda.ItemDetails:
     """Return an item's planned minutes, election fields and secrecy as ``ItemDetails``."""
-    return db.from_row(domain.ItemDetails, item)
+    return db.from_row(agenda.ItemDetails, item)
 
 
 def _build_clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
@@ -327,15 +335,15 @@ def _order_close_last(items: Iterable[models.AgendaItem]) -> list[int]:
 
 def ensure_agenda_open(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
     """Refuse once the meeting has begun; move a planned meeting to drafting."""
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
     begin_agenda(session, actor=actor, meeting=meeting)
 
 
 def begin_agenda(session: Session, *, actor: Actor | None, meeting: models.Meeting) -> None:
     """Move a planned meeting to the drafting state; does nothing in other states."""
-    if meeting.state is domain.MeetingState.PLANNED:
-        event, sentence = domain.MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
+    if meeting.state is MeetingState.PLANNED:
+        event, sentence = MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
         transition_meeting(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
 
 
@@ -344,9 +352,9 @@ def transition_meeting(
     *,
     actor: Actor | None,
     meeting: models.Meeting,
-    event: domain.MeetingEvent,
+    event: MeetingEvent,
     sentence: str,
-    facts: domain.MeetingFacts | None = None,
+    facts: MeetingFacts | None = None,
     **details: Any,
 ) -> None:
     """Apply a state machine event to the meeting and log it; other packages use it too.
@@ -354,9 +362,9 @@ def transition_meeting(
     Raises:
         DomainError: when the event is not allowed in the present state.
     """
-    if meeting.needs_notes and event not in {domain.MeetingEvent.BEGIN_AGENDA, domain.MeetingEvent.CANCEL}:
+    if meeting.needs_notes and event not in {MeetingEvent.BEGIN_AGENDA, MeetingEvent.CANCEL}:
         raise DomainError("meeting.needs_notes")
-    _transition(session, actor, meeting, event, sentence, facts or domain.MeetingFacts(), **details)
+    _transition(session, actor, meeting, event, sentence, facts or MeetingFacts(), **details)
 
 
 def edit_item(
@@ -390,7 +398,7 @@ def edit_item(
     old_clauses = tuple(clause.text for clause in item.clauses)
     if item.ruling and columns["case_id"] != item.case_id:
         raise DomainError("agenda.has_ruling", field="case_id")
-    if item.ruling and columns["kind"] is not domain.ItemKind.DECISION:
+    if item.ruling and columns["kind"] is not agenda.ItemKind.DECISION:
         raise DomainError("agenda.has_ruling", field="kind")
     free_clauses = item.free_texts if clauses is None else split_att_clauses(clauses)
     ruled = ruling.clauses if ruling else item.ruling_texts

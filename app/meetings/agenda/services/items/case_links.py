@@ -12,7 +12,7 @@ from app.association.register.services import hooks as register_hooks
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.domain.items.case_links import list_deciding_clauses
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries.items import agenda as item_queries

@@ -18,8 +18,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db, secrecy
 from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemKind, is_agenda_shared
 from app.meetings.agenda.domain.items import reported_records
+from app.meetings.agenda.domain.items.agenda import ItemKind
+from app.meetings.agenda.domain.meeting.states import is_agenda_shared
 from app.meetings.agenda.models import AgendaItem, Meeting, QuotedMatter, WaitingMatter
 from app.meetings.agenda.queries.annexes.shared_annexes import list_shared_annexes, list_withdrawn_file_ids
 from app.meetings.agenda.queries.items import agenda as item_queries

@@ -17,9 +17,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, ItemKind, WaitingReason
 from app.meetings.agenda.domain.items import reported_records
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries.items.reported_records import list_records_of_file, lock_reports
 from app.meetings.agenda.services.items import reported_item, waiting_matters

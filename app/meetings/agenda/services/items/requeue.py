@@ -16,8 +16,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemKind, MeetingState, StandingPart, WaitingReason
-from app.meetings.agenda.domain.items.agenda import build_standing_items
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, WaitingReason, build_standing_items
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import AgendaItem, Meeting, RequeuedMatter, WaitingMatter
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.services.items import secrecy_marks

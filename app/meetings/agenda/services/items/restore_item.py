@@ -12,8 +12,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import UNSENT, ItemDetails, ItemKind, StandingPart
 from app.meetings.agenda.domain.annexes.annex_references import CitingText, parse_references
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, StandingPart
+from app.meetings.agenda.domain.meeting.states import UNSENT
 from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.annexes import annex_files, annex_references

@@ -17,7 +17,8 @@ from sqlalchemy.orm import Session
 
 from app.documents.secrecy.services import keep_secret
 from app.kernel.database import secrecy
-from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.domain.summons.personal_links import list_summons_annexes
 from app.meetings.agenda.models import AgendaItem, Annex, ItemCopy, LeftMark, QuotedMatter, Summons, WaitingMatter
 from app.meetings.agenda.queries.items import agenda as item_queries

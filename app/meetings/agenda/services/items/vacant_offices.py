@@ -8,13 +8,13 @@ from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.domain.offices import Office, list_named_offices
 from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, StandingPart
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.items import agenda

@@ -9,9 +9,9 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
-from app.association.register.domain import AgendaMatter
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.register.domain.funding_cases import states_verdict
+from app.association.register.domain.matters import AgendaMatter
 from app.association.register.domain.rulings import MatterRuling
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -20,10 +20,10 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.text import cleaning
 from app.kernel.text.rich.rich_text import RichText
-from app.meetings.agenda import domain, queries
-from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind, Origin, StandingPart, WaitingReason
 from app.meetings.agenda.domain.items.case_links import names_report, only_repeats
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import (
     AgendaItem,
     Annex,
@@ -164,7 +164,7 @@ def take_case_off_agenda(
     open_items = [
         item
         for item in item_queries.list_items_about_case(session, case_id)
-        if item.meeting.state in domain.AGENDA_OPEN and item.meeting_id not in keep_meeting_ids
+        if item.meeting.state in AGENDA_OPEN and item.meeting_id not in keep_meeting_ids
     ]
     for item in open_items:
         agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
@@ -193,7 +193,7 @@ def set_authors(
         DomainError: ``agenda.author_without_login`` on ``people``; ``meeting.agenda_closed``.
     """
     item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
     names_by_id = item_queries.map_possible_authors(session)
     new_ids = set(person_ids)
@@ -350,7 +350,7 @@ def reword_matter(
 ) -> None:
     """Correct a matter's texts. On an agenda that is still open, the parts that nobody has edited follow."""
     item = session.get(AgendaItem, matter.agenda_item_id) if matter.agenda_item_id else None
-    if item and item.meeting.state in domain.AGENDA_OPEN:
+    if item and item.meeting.state in AGENDA_OPEN:
         agenda.update_item(
             session,
             actor,
@@ -511,7 +511,7 @@ def replace_notification(session: Session, actor: Actor | None, old: Origin, new
     matter, successor = (db.require(queries.find_matter_by_origin(session, origin)) for origin in (old, new))
     if matter.agenda_item_id:
         item = session.get_one(AgendaItem, matter.agenda_item_id)
-        if item.meeting.state not in domain.AGENDA_OPEN:
+        if item.meeting.state not in AGENDA_OPEN:
             return
         take_up_matter(session, actor=actor, meeting=item.meeting, waiting_id=successor.id)
         strike_notification(session, actor, item, matter)

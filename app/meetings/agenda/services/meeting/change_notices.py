@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.outgoing.services import check_typed_text
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -21,9 +21,11 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log, db
-from app.meetings.agenda import domain, notifications, queries
-from app.meetings.agenda.domain import MeetingState, SummonsKind
+from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Channel, Occasion, Recipient, name_change
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons import deadline
+from app.meetings.agenda.domain.summons.kinds import SummonsKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.notice_recipients import map_unnotified_recipients
 from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion
@@ -77,7 +79,7 @@ def is_short_notice(session: Session, meeting: Meeting, unnotified: Mapping[Reci
     )
     days = settings_queries.get_charter(session).summons_days
     is_held = meeting.state is not MeetingState.CANCELLED
-    return is_held and is_new_day and domain.is_summons_late(meeting.held_on, clock.today(), days)
+    return is_held and is_new_day and deadline.is_summons_late(meeting.held_on, clock.today(), days)
 
 
 def _notify_and_record(

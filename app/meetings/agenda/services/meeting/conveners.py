@@ -16,7 +16,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import audit_log
 from app.meetings.agenda.documents import format_convener
-from app.meetings.agenda.domain import UNSENT
+from app.meetings.agenda.domain.meeting.states import UNSENT
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.meetings import (
     find_last_planned_meeting,

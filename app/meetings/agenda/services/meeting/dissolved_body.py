@@ -9,7 +9,7 @@ from app.association.organisation.services.body_closure import ComingMeeting, Op
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.settings import absolute_url
-from app.meetings.agenda.domain import AGENDA_OPEN
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_of_body
 from app.meetings.agenda.services.summons import send_summons

@@ -3,14 +3,14 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts.queries import get_sender_name
-from app.association.organisation.domain import format_genitive
+from app.association.organisation.domain.bodies import format_genitive
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.departures import may_email
 from app.association.outgoing.services import check_typed_text
 from app.kernel.core import clock
 from app.kernel.mail.outbox import messages_about
 from app.kernel.mail.templates import queue_rendered, render_email
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.summons import deliveries
 

@@ -18,7 +18,8 @@ from app.association.organisation.domain.departures import Outcome
 from app.association.organisation.services.duties import HELD, Duty, SoleHolder
 from app.kernel.core.actor import Actor
 from app.kernel.core.panels import PanelLink
-from app.meetings.agenda.domain import AGENDA_OPEN, InviteePart
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
+from app.meetings.agenda.domain.summons.kinds import InviteePart
 from app.meetings.agenda.models import AgendaItem, Invitee, ItemAuthor, Meeting
 from app.meetings.agenda.queries.summons import guests
 

@@ -10,7 +10,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import format_genitive
+from app.association.organisation.domain.bodies import format_genitive
 from app.association.organisation.services.body_closure import require_active
 from app.association.register.services import cases as register_cases
 from app.kernel.core import clock
@@ -19,8 +19,12 @@ from app.kernel.core.days import MeetingDate
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, edit_conflicts
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda import domain, queries
-from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState, SummonsKind, WaitingReason
+from app.meetings.agenda import queries
+from app.meetings.agenda.domain.items.agenda import WaitingReason
+from app.meetings.agenda.domain.meeting import states
+from app.meetings.agenda.domain.meeting.hours import Hours, validate_digital_link
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteePart, SummonsKind
 from app.meetings.agenda.models import AgendaItem, FormerMeetingDay, Meeting, Summons, WaitingMatter
 from app.meetings.agenda.queries.items import agenda
 from app.meetings.agenda.queries.meeting.meetings import find_last_planned_meeting, find_present_day
@@ -106,7 +110,7 @@ def _validate_meeting_values(
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
     require_active(organisation_queries.get_body(session, body_id), held_on)
-    domain.validate_digital_link(values.get("digital_link", ""))
+    validate_digital_link(values.get("digital_link", ""))
     if values.get("is_remote") and not values.get("digital_link") and hours.ends > clock.now():
         raise DomainError("meeting.remote_without_link", field="digital_link")
     if not values["place"].strip():
@@ -156,7 +160,7 @@ def edit_meeting(
         DomainError: as in :func:`create_meeting`, or when the meeting has begun.
         EditConflict: when somebody else saved other values since ``version``.
     """
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in states.AGENDA_OPEN:
         raise DomainError("meeting.started")
     ends_on, moved_by = values.get("ends_on"), values["held_on"] - meeting.held_on
     if ends_on is not None and ends_on == meeting.ends_on:
@@ -171,7 +175,7 @@ def edit_meeting(
     with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         audit_details |= edit_conflicts.save(session, meeting, changed, version=version, labels=_LABELS) or {}
         if moved_by:
-            is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
+            is_shared = states.is_agenda_shared(meeting.state, meeting.calendar_sequence)
             _follow_new_day(session, actor, meeting, was_shared=is_shared)
         # subscribed calendars update before any e-mail
         if meeting.state is MeetingState.SUMMONED:
@@ -234,7 +238,7 @@ def set_invitees(
     session: Session, *, actor: Actor | None, meeting: Meeting, invited: Iterable[tuple[int, InviteePart]]
 ) -> None:
     """Replace the list of invitees from outside the body, each with a column in the summons."""
-    if meeting.state not in domain.AGENDA_OPEN:
+    if meeting.state not in states.AGENDA_OPEN:
         raise DomainError("meeting.started")
     if not guests.store_invitees(session, meeting, dict(invited)):
         return

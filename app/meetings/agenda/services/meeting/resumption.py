@@ -4,7 +4,7 @@ from datetime import datetime
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import format_genitive
+from app.association.organisation.domain.bodies import format_genitive
 from app.association.organisation.queries import departures as departure_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -13,8 +13,9 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.kernel.mail.templates import queue_rendered, render_email
 from app.kernel.text.swedish import format_time, pluralize
-from app.meetings.agenda.domain import SummonsKind, format_day_with_weekday
 from app.meetings.agenda.domain.meeting.change_notices import Resumption
+from app.meetings.agenda.domain.meeting.hours import format_day_with_weekday
+from app.meetings.agenda.domain.summons.kinds import SummonsKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import address_event, build_resumed_event
 from app.meetings.agenda.queries.summons import deliveries

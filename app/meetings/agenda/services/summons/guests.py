@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries.departures import may_email
 from app.kernel.core.actor import Actor
-from app.meetings.agenda.domain import InviteeOffice, InviteePart, MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import InviteeOffice, InviteePart
 from app.meetings.agenda.models import Invitee, Meeting, UninvitedOfficial
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_where
 from app.meetings.agenda.queries.summons import deliveries

@@ -21,8 +21,8 @@ from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.kernel.mail.templates import Email, queue_rendered
 from app.meetings.agenda import notifications, queries
-from app.meetings.agenda.domain import ANSWER_WORDS, ReplyAnswer
 from app.meetings.agenda.domain.summons import replies
+from app.meetings.agenda.domain.summons.replies import ANSWER_WORDS, ReplyAnswer
 from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.queries.meeting.meetings import Convened, list_moved_meetings
 from app.meetings.agenda.queries.summons.replies import (

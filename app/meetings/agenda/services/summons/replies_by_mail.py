@@ -15,7 +15,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text import emails
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain import ANSWER_WORDS, ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ANSWER_WORDS, ReplyAnswer
 from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.summons.replies import list_open_replies_by_address

@@ -16,7 +16,8 @@ from app.kernel.database import audit_log
 from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import notifications, queries
-from app.meetings.agenda.domain import MeetingState, SummonsKind
+from app.meetings.agenda.domain.meeting.states import MeetingState
+from app.meetings.agenda.domain.summons.kinds import SummonsKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.meetings import Convenee
 from app.meetings.agenda.queries.summons import deliveries

@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
 from app.meetings.agenda import documents, queries
-from app.meetings.agenda.domain import last_summons_day
 from app.meetings.agenda.domain.summons import revision_text
+from app.meetings.agenda.domain.summons.deadline import last_summons_day
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion
 from app.meetings.agenda.queries.summons.deliveries import load_convened

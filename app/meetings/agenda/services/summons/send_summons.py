@@ -15,7 +15,7 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.outgoing import services as outgoing
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files import services as files
 from app.documents.files.services import RenderedFile
@@ -31,11 +31,12 @@ from app.kernel.core.hooks import Hook, QuestionHook
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.mail.outbox import messages_about
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda import documents, domain, notifications, queries
-from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind
+from app.meetings.agenda import documents, notifications, queries
 from app.meetings.agenda.domain.meeting.change_notices import Audience
 from app.meetings.agenda.domain.meeting.progress import map_annex_names_by_sha256
-from app.meetings.agenda.domain.summons import revision_text
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingFacts
+from app.meetings.agenda.domain.summons import deadline, revision_text
+from app.meetings.agenda.domain.summons.kinds import SUMMONS_WORDS, SummonsKind
 from app.meetings.agenda.domain.summons.personal_links import PACKET_WAIT
 from app.meetings.agenda.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.agenda.notifications import Mailing
@@ -215,7 +216,7 @@ def _register_own_lines(
         actor,
         text,
         case_id=meeting.case_id,
-        content=f"Följebrev till {domain.SUMMONS_WORDS[summons.kind].lower()}, sammanträde {meeting.day.text}",
+        content=f"Följebrev till {SUMMONS_WORDS[summons.kind].lower()}, sammanträde {meeting.day.text}",
         counterpart=f"{recipient_count} kallade",
         sources=[(summons, "")],
         is_public=True,
@@ -285,9 +286,9 @@ def _approve_findings(
 def _confirm_lateness(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
     """Return whether the summons is late; refuse unless that is accepted (rule SUM)."""
     summons_days = settings_queries.get_charter(session).summons_days
-    late = domain.is_summons_late(meeting.held_on, clock.today(), summons_days)
+    late = deadline.is_summons_late(meeting.held_on, clock.today(), summons_days)
     if late and not accepted:
-        last_day = domain.last_summons_day(meeting.held_on, summons_days).isoformat()
+        last_day = deadline.last_summons_day(meeting.held_on, summons_days).isoformat()
         raise DomainError("summons.late", field="late_accepted", last_day=last_day, days=summons_days)
     return late
 
@@ -378,7 +379,7 @@ def _create_summons(
         case_id=meeting.case_id,
         direction=RecordDirection.OUT,
         counterpart=f"{recipient_count} kallade",
-        content=f"{domain.SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
+        content=f"{SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
         is_public=True,
         file_version_ids=tuple(dict.fromkeys([file.id, *annex_file_ids])) if file else (),
     )

@@ -5,14 +5,16 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
-from app.meetings.agenda import documents, domain, queries
-from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind
+from app.meetings.agenda import documents, queries
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingFacts
+from app.meetings.agenda.domain.summons import deadline
+from app.meetings.agenda.domain.summons.kinds import SUMMONS_WORDS, SummonsKind
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideSending
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.agenda.queries.items import agenda
@@ -101,7 +103,7 @@ def _store_outside_summons(
         sent_at=clock.now(),
         sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
         file_version_id=file.id if file else None,
-        late=domain.is_summons_late(meeting.held_on, outside.sent_on, summons_days),
+        late=deadline.is_summons_late(meeting.held_on, outside.sent_on, summons_days),
         outside_on=outside.sent_on,
         outside_method=outside.method,
         recipients=[
@@ -113,7 +115,7 @@ def _store_outside_summons(
     if newest:
         meeting.calendar_sequence += 1
     session.flush()
-    content = f"{domain.SUMMONS_WORDS[summons.kind]}, sammanträde {meeting.day.text}, skickad {outside.text}"
+    content = f"{SUMMONS_WORDS[summons.kind]}, sammanträde {meeting.day.text}, skickad {outside.text}"
     file_ids: list[int] = []
     if file:
         content += ". Filerna visar dagordningen i Klubba vid registreringen"

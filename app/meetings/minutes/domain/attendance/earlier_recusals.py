@@ -6,7 +6,7 @@ and nowhere else. ``Attendee.id`` is a row in this meeting's attendance, and ``p
 
 from collections.abc import Iterable
 
-from app.association.register.domain import RecusalHint
+from app.association.register.domain.matters import RecusalHint
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.attendance.recusal_text import list_recusals_at
 from app.meetings.minutes.domain.facts import MinutesFacts

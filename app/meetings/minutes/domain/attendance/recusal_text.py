@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from app.association.organisation.domain import strip_abbreviation
+from app.association.organisation.domain.bodies import strip_abbreviation
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain import sentences
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable

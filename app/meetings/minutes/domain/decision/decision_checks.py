@@ -7,7 +7,7 @@ from app.association.register.domain.amounts import describe_other_amounts
 from app.association.register.domain.rulings import CONDITIONS, MatterRuling, Verdict
 from app.kernel.text.sensitive_content import ERASED_TEXT
 from app.kernel.text.swedish import capfirst, join_words
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY, Postponement
 from app.meetings.minutes.domain.decision.decision_result import Decision

@@ -5,7 +5,8 @@ from collections.abc import Iterator, Sequence
 from datetime import timedelta
 
 from app.kernel.text.swedish import format_day, format_time, join_words
-from app.meetings.agenda.domain import Hours, StandingPart, minutes_between
+from app.meetings.agenda.domain.items.agenda import StandingPart
+from app.meetings.agenda.domain.meeting.hours import Hours, minutes_between
 from app.meetings.minutes.domain.decision.postponed_matters import list_returning
 from app.meetings.minutes.domain.decision.standard_clauses import (
     RETURNS,

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.attendance.presence import is_recused_in_any_part
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.decision.decision_checks import (

@@ -1,6 +1,6 @@
 """Decide whether the minutes print a §'s proposal above its decision, which they do when the two differ. Pure."""
 
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 

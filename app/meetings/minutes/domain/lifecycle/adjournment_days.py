@@ -10,7 +10,7 @@ from datetime import date, time
 from typing import Any
 
 from app.kernel.text.swedish import format_day, format_time, join_words
-from app.meetings.agenda.domain import Hours, minutes_between
+from app.meetings.agenda.domain.meeting.hours import Hours, minutes_between
 from app.meetings.minutes.domain.decision.standard_clauses import UNDECIDED
 from app.meetings.minutes.domain.facts import DayBreak, MinutesFacts
 from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Problem, Severity

@@ -5,7 +5,7 @@ from datetime import date
 
 from app.kernel.text.stepper import Step
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda.domain import OPENED, MeetingState
+from app.meetings.agenda.domain.meeting.states import OPENED, MeetingState
 
 STEP_LABELS = {
     "agenda": "Dagordning",

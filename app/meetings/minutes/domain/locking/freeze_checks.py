@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable
 from app.meetings.minutes.domain.attendance.roster_checks import (
     check_contradictions,

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ import re
 from dataclasses import dataclass
 
 from app.kernel.text.swedish import mentions_name
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.attendance.arrivals import is_attending
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.attendance.recusal_text import list_recusals_at

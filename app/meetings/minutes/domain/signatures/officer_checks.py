@@ -9,7 +9,7 @@ from collections.abc import Collection
 
 from app.association.organisation.domain.offices import Office
 from app.kernel.text.swedish import mentions_name
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.decision.chair_election import read_elections
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts

@@ -7,7 +7,7 @@ chair's casting vote and the outcome of the lot.
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from app.association.organisation.domain import strip_abbreviation
+from app.association.organisation.domain.bodies import strip_abbreviation
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, format_question_suffix

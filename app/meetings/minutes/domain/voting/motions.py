@@ -7,7 +7,7 @@ withdrawn motion is stored but never printed.
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 
-from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.domain.bodies import format_mid_sentence
 from app.kernel.core.errors import DomainError
 from app.kernel.text.clauses import is_labelled
 from app.kernel.text.swedish import format_day, join_words

@@ -13,7 +13,7 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.attendance.arrivals import describe_presence
 from app.meetings.minutes.domain.attendance.presence import Attendee, Presence, PresenceTable, list_movements

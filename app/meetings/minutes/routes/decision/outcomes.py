@@ -8,14 +8,14 @@ from flask import flash, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation.domain.offices import Office, list_named_offices
-from app.association.register.domain import RecusalHint
+from app.association.register.domain.matters import RecusalHint
 from app.association.register.services.hooks import list_recusal_hints
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import ItemKind, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.minutes import queries, routes, services
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable
 from app.meetings.minutes.domain.attendance.recusal_text import format_recusal_ground, list_recusals_at

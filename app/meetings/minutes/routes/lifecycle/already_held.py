@@ -6,7 +6,7 @@ from app.kernel.core.errors import format_error
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, UNSENT
 from app.meetings.agenda.domain.summons.sent_elsewhere import build_sending
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.items.agenda import load_agenda

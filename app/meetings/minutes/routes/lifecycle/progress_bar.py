@@ -10,7 +10,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.http.authz import current_actor, url_if_allowed
 from app.kernel.text.stepper import Step
-from app.meetings.agenda.domain import NOT_OVER, OPENED, UNSENT, MeetingState, last_summons_day
+from app.meetings.agenda.domain.meeting.states import NOT_OVER, OPENED, UNSENT, MeetingState
+from app.meetings.agenda.domain.summons.deadline import last_summons_day
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries.meeting.meetings import get_outline
 from app.meetings.minutes.domain.lifecycle.progress_bar import StepFacts, build_steps

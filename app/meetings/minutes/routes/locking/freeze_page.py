@@ -11,7 +11,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import policies, queries, routes
 from app.meetings.minutes.documents import compute_attestation_dates
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts

@@ -21,7 +21,8 @@ from app.kernel.http.web import (
     redirect_to,
     wants_json,
 )
-from app.meetings.agenda.domain import MeetingState, StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.sentences import agenda_clause, list_added_paragraphs

@@ -10,7 +10,8 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse
-from app.meetings.agenda.domain import MeetingState, StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import documents, routes
 from app.meetings.minutes.domain import sentences
 from app.meetings.minutes.domain.attendance import arrivals

@@ -15,7 +15,8 @@ from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import ViewResponse, autosave_failed, autosave_ok, redirect_to, wants_json
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import AGENDA_OPEN, MeetingState, StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import documents, queries, routes
 from app.meetings.minutes.domain.decision.decision_checks import decision_problems

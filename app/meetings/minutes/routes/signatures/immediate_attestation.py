@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import Charter
+from app.association.organisation.domain.charter import Charter
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.kernel.core.actor import Actor
@@ -20,7 +20,7 @@ from app.kernel.http.forms import Form
 from app.kernel.http.ui import long_date
 from app.kernel.http.web import ViewResponse, download, download_stored, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import Panel
+from app.meetings.agenda.domain.meeting.panels import Panel
 from app.meetings.minutes import policies, queries, routes, services
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts

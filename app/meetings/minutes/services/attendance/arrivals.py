@@ -64,7 +64,7 @@ def set_presence_from(
 
 
 def record_change(session: Session, /, *, meeting: Meeting, **values: Any) -> None:
-    """Add a change as ``changes.add_change`` does. If it is an arrival or a departure, seat any free substitute."""
+    """Add a change as ``add_change`` does. If it is an arrival or a departure, seat any free substitute."""
     change = presence_changes.add_change(session, meeting=meeting, **values)
     if change.kind is ChangeKind.ARRIVED:  # an arrival implies absence until then, which can affect the earlier §§ too
         roll_call.seat_substitutes(session, meeting, {values["attendance_id"]})

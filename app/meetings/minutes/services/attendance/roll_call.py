@@ -11,7 +11,7 @@ from app.association.accounts import services as accounts
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import pluralize
-from app.meetings.agenda.domain import ReplyAnswer
+from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries import ReplyRow
 from app.meetings.minutes.domain.attendance.roster_checks import match_substitutes, match_vacancies
 from app.meetings.minutes.domain.facts import MinutesFacts

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.domain.offices import Office
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

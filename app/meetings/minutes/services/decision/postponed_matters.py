@@ -9,8 +9,7 @@ from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import WaitingReason
-from app.meetings.agenda.domain.items.agenda import Origin
+from app.meetings.agenda.domain.items.agenda import Origin, WaitingReason
 from app.meetings.agenda.queries.items.agenda import list_item_entities, list_matters_ever_of_item
 from app.meetings.agenda.queries.items.earlier_items import ParagraphSummary
 from app.meetings.agenda.queries.meeting.meetings import find_present_day

@@ -16,7 +16,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
 from app.kernel.text.swedish import format_day
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.decision import decision_checks
 from app.meetings.minutes.domain.decision.decision import compute_decision

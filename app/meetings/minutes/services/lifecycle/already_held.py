@@ -12,7 +12,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingEvent, MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
 from app.meetings.agenda.domain.summons.sent_elsewhere import OutsideSending
 from app.meetings.minutes.services.lifecycle.open_and_close import begin_minutes, close_meeting, refuse_future_closing
 

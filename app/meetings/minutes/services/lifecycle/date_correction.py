@@ -12,7 +12,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import Hours
+from app.meetings.agenda.domain.meeting.hours import Hours
 from app.meetings.agenda.services.meeting import planning
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.facts import MinutesFacts

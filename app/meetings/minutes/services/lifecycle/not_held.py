@@ -13,8 +13,8 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import AGENDA_OPEN, MeetingEvent
 from app.meetings.agenda.domain.meeting.not_held import NotHeldCause
+from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingEvent
 from app.meetings.agenda.services.items import requeue
 from app.meetings.agenda.services.items.agenda import syncing_previous_minutes
 from app.meetings.agenda.services.meeting import planning

@@ -15,7 +15,9 @@ from app.kernel.database import db, secrecy
 from app.kernel.text.swedish import format_time
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import Hours, ItemKind, MeetingEvent, StandingPart
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
+from app.meetings.agenda.domain.meeting.hours import Hours
+from app.meetings.agenda.domain.meeting.states import MeetingEvent
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import sentences
 from app.meetings.minutes.domain.decision.decision_draft import draft_from_proposal

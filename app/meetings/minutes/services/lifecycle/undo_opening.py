@@ -15,7 +15,8 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingEvent, MeetingState, SummonsKind
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
+from app.meetings.agenda.domain.summons.kinds import SummonsKind
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.queries.summons import deliveries
 from app.meetings.agenda.queries.summons.sent_papers import withdrawn_cases

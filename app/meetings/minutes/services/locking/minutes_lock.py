@@ -28,7 +28,7 @@ from app.kernel.database import audit_log, counters
 from app.kernel.database.audit_log import HasIdentity
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingEvent, MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
 from app.meetings.minutes.documents import build_minutes_context
 from app.meetings.minutes.domain.attendance import seat_checks

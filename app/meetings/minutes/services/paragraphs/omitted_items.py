@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.meetings.agenda.domain import StandingPart
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.summons.sent_papers import WITHDRAWN_SENTENCE, list_items_taken_off
 from app.meetings.agenda.services.items.agenda import notify_case_of_agenda_change
 from app.meetings.minutes import queries

@@ -16,8 +16,7 @@ from app.kernel.database import audit_log, edit_conflicts, secrecy
 from app.kernel.text.clauses import format_clause
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.items.agenda import move_in_order, strip_heading_number
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, move_in_order, strip_heading_number
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.attendance.presence import has_recusal
 from app.meetings.minutes.domain.decision.decision import compute_decision

@@ -9,8 +9,8 @@ from app.association.register.services.followers import FormerRecord
 from app.kernel.core.actor import Actor
 from app.kernel.text.rich.rich_text import RichText
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.domain import OPENED
 from app.meetings.agenda.domain.items import reported_records
+from app.meetings.agenda.domain.meeting.states import OPENED
 from app.meetings.agenda.queries.items.reported_records import lock_reports, map_meetings
 from app.meetings.agenda.services.items import reported_item
 from app.meetings.minutes import queries

@@ -13,8 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import secrecy
 from app.kernel.text.rich.rich_text import RichText
-from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.items.agenda import number_to_letters
+from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart, number_to_letters
 from app.meetings.agenda.queries.items.agenda import get_item
 from app.meetings.minutes import queries
 from app.meetings.minutes.services.access import get_editable_paragraph, require_writable

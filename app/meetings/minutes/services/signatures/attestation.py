@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation import domain
 from app.association.organisation import queries as organisation
+from app.association.organisation.domain.bodies import ROLE_WORDS
 from app.association.organisation.queries import settings as settings_queries
-from app.association.register.domain import DecisionRecorded
+from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage
 from app.association.register.services import hooks as register_hooks
 from app.association.register.services import records as register_records
@@ -29,7 +29,7 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.domain import MeetingEvent
+from app.meetings.agenda.domain.meeting.states import MeetingEvent
 from app.meetings.corrections.services import notes as corrections
 from app.meetings.minutes import queries
 from app.meetings.minutes.documents import Context, build_extract_context
@@ -459,7 +459,7 @@ def _get_certifier(actor: Actor | None) -> tuple[str, str]:
     if actor is None:
         return "", ""
     roles = [role for role in Role if role in actor.roles]
-    return actor.name, domain.ROLE_WORDS[roles[0]] if roles else ""
+    return actor.name, ROLE_WORDS[roles[0]] if roles else ""
 
 
 def verify_minutes(session: Session) -> list[Verification]:

@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.domain.items import agenda
+from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_in_states
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import sentences

@@ -9,9 +9,9 @@ from app.funding.payments.domain.account import Key
 from app.funding.payments.models import Payment
 from app.funding.payments.services import adjustments
 from app.funding.payments.services import requests as request_services
-from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.domain import ReportState
+from app.funding.reports.queries.schedules import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from tests.factories.people import actor_for
@@ -124,7 +124,7 @@ def mark_unpaid(office, row):
 
 def reports_in(*states):
     def list_reports(office):
-        schedules = (report_queries.get_schedule(office.session, initiative) for initiative in list_initiatives(office))
+        schedules = (get_schedule(office.session, initiative) for initiative in list_initiatives(office))
         return [row for schedule in schedules for row in schedule.rows.values() if row.state in states]
 
     return list_reports
@@ -132,7 +132,7 @@ def reports_in(*states):
 
 def _send_report(office, number, kronor):
     session, initiative = office.session, office.find_initiative()
-    schedule = report_queries.get_schedule(session, initiative)
+    schedule = get_schedule(session, initiative)
     sheet, draft = build_sheet(session, schedule, number), schedule.rows.get(number)
     answers = {**invented(sheet), "reason": "Vi har räknat om."}
     answers |= {name: kronor * KR if (line.text, line.year) == LINE else 0 for name, line in sheet.lines.items()}

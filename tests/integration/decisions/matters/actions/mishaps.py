@@ -7,7 +7,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import departures, seat_takeover
 from app.association.organisation.services.board_size import confirm_board_seats
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import submissions
 from app.funding.casework.services import intake
 from app.kernel.core import clock

@@ -7,9 +7,9 @@ from sqlalchemy import select
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements import services as agreements
-from app.funding.agreements.domain import AgreementState, SignedBy
+from app.funding.agreements.domain.states import AgreementState, SignedBy
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationEvent, ApplicationState
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.payments import queries as payments

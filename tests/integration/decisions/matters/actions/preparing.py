@@ -9,11 +9,11 @@ from app.finance.budget import queries as budget_queries
 from app.finance.budget import services as budgets
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
 from app.finance.budget.services import proposal
-from app.funding.applications.domain import ApplicationEvent, ApplicationState
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState
 from app.funding.applications.services import advance_application
 from app.funding.preparation.services.board.agenda import put_on_agenda
 from app.kernel.core import clock
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
 from app.meetings.agenda.queries.items import agenda as agenda_queries
 from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.funding.agreements import queries as agreement_queries
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from tests.integration.decisions.matters.checks import YEAR
 from tests.integration.decisions.matters.model import find_in_effect
 

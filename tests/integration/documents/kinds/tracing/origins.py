@@ -8,7 +8,7 @@ import re
 from dataclasses import dataclass
 
 from app.association.organisation.domain import agreement_clauses
-from app.funding.agreements.domain import USUAL_TERMS
+from app.funding.agreements.domain.terms import USUAL_TERMS
 
 
 @dataclass(frozen=True)

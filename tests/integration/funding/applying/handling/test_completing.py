@@ -5,11 +5,11 @@ from sqlalchemy import select
 
 from app.association.accounts.models import EntryLink
 from app.association.register import queries as register
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.association.reminders.queries import lock_arrivals
 from app.documents.files import services as files
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState, CompletionState
+from app.funding.applications.domain.states import ApplicationState, CompletionState
 from app.funding.applications.queries import find_open_completion_request, list_attachments
 from app.funding.applying import queries as applying_queries
 from app.funding.applying.services import completions

@@ -5,7 +5,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from app.association.saved_mail.services.follow_ups import IncomingEmail
-from app.funding.applications.domain import CompletionState
+from app.funding.applications.domain.states import CompletionState
 from app.funding.applications.queries import list_attachments
 from app.funding.applying.services import attachments, completions, completions_by_mail
 from app.kernel.text.emails import read_message

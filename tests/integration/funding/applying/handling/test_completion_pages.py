@@ -3,7 +3,7 @@
 import pytest
 
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import ApplicationState, CompletionState
+from app.funding.applications.domain.states import ApplicationState, CompletionState
 from app.funding.applications.models import Submission
 from app.funding.applications.queries import find_open_completion_request
 from app.funding.applying import queries

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain import Confidentiality
+from app.association.register.domain.records import Confidentiality
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.funding.applications import queries

@@ -8,10 +8,10 @@ from sqlalchemy import select
 
 from app.association.accounts.models import EntryLink
 from app.association.register import queries as register
-from app.association.register.domain import RecordDirection
+from app.association.register.domain.records import RecordDirection
 from app.documents.files import queries as stored
 from app.documents.files import services as files
-from app.funding.applications.domain import ApplicationState, CompletionState
+from app.funding.applications.domain.states import ApplicationState, CompletionState
 from app.funding.applying.services import questions, submissions
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError

@@ -4,8 +4,8 @@ from datetime import date
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState as S
 from app.funding.applications.domain.calls import CriteriaStatus
+from app.funding.applications.domain.states import ApplicationState as S
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import submissions
 from app.funding.calls.services import invite_to_call, notices

@@ -6,13 +6,13 @@ import pytest
 
 from app.association.organisation.models import Body
 from app.association.register import queries as register
-from app.association.register.domain import CaseState
+from app.association.register.domain.records import CaseState
 from app.association.register.services.cases import open_case
 from app.decisions.matters.services import late_rulings
 from app.decisions.matters.services.appeals import hold_changed
 from app.funding.applications import queries
-from app.funding.applications.domain import ApplicationState as S
-from app.funding.applications.domain import DecisionKind, Stance
+from app.funding.applications.domain.states import ApplicationState as S
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.funding.applying.services import submissions
 from app.funding.casework.routes.tasks import list_preparation_tasks
 from app.funding.casework.services import intake

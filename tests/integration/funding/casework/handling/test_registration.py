@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 
 from app.association.register import queries as register
-from app.association.register.domain import CaseState, RecordDirection
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState, CompletionState
+from app.association.register.domain.records import CaseState, RecordDirection
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, CompletionState
 from app.funding.casework.queries.tasks import list_own_open_completions, list_waiting_applications
 from app.funding.casework.queries.workspace import list_events, load_handling_progress
 from app.funding.casework.services import intake

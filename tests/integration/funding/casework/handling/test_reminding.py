@@ -10,7 +10,7 @@ from app.association.reminders import services
 from app.association.reminders.services import arrivals
 from app.funding.agreements import services as agreement_services
 from app.funding.applications import services as applications
-from app.funding.applications.domain import ApplicationEvent, ApplicationState, Stance
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationState, Stance
 from app.funding.applications.queries import list_collaborators
 from app.funding.casework.queries.reminders import list_unsigned_agreements
 from app.funding.preparation.domain import Ground

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.funding.applications.domain import ApplicationState
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.queries import find_open_completion_request
 from app.funding.applying.services import completions
 from app.kernel.core.actor import Role

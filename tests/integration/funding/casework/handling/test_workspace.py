@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.funding.applications.domain import ApplicationOutcome, ApplicationState
+from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState
 from app.funding.applying.services import completions
 from app.funding.casework.services import intake
 from app.kernel.core.actor import Role

@@ -12,9 +12,9 @@ from app.funding.payments import queries
 from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjustments, confirmations, moves, requests
-from app.funding.reports import queries as report_queries
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal
+from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -71,7 +71,7 @@ class Office:
 
     @property
     def _period(self):
-        return report_queries.get_schedule(self.session, self.initiative).owed
+        return schedules.get_schedule(self.session, self.initiative).owed
 
     def _adjust(self, service, actor=None, **values):
         version = queries.get_account_version(self.session, self.initiative)
@@ -168,7 +168,7 @@ class Office:
         if period is None:
             return None
         self.go_to(max(self.today, period.ends_on + timedelta(days=8)))
-        sheet = build_sheet(self.session, report_queries.get_schedule(self.session, self.initiative), period.number)
+        sheet = build_sheet(self.session, schedules.get_schedule(self.session, self.initiative), period.number)
         lines = [(line.text, line.year) for line in sheet.lines.values()]
         used = {line: self._invent_cost(line) for line in lines}
         used |= {line: self.model.report.used.get(line, 0) for line in lines if self.model.covers(line[1])}
@@ -191,7 +191,7 @@ class Office:
         which = {"actor": self.owner, "initiative": self.initiative, "number": row.number}
         reports.begin_correction(self.session, version=row.version_id, **which)
         self.session.flush()
-        sheet = build_sheet(self.session, report_queries.get_schedule(self.session, self.initiative), row.number)
+        sheet = build_sheet(self.session, schedules.get_schedule(self.session, self.initiative), row.number)
         names = {(each.text, each.year): name for name, each in sheet.lines.items()}
         used = {each: self.reports[row].get(each, 0) for each in names}
         if (

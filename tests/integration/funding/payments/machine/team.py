@@ -14,8 +14,8 @@ from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjustments
 from app.funding.reports import services as reports
-from app.funding.reports.queries import get_schedule
-from app.funding.rulings.domain import WHOLE_AMOUNT
+from app.funding.reports.queries.schedules import get_schedule
+from app.funding.rulings.domain.ruling import WHOLE_AMOUNT
 from app.funding.rulings.services import standing_grants
 from app.kernel.core.actor import Role
 from tests.factories.books import sie

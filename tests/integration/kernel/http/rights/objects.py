@@ -14,12 +14,12 @@ from app.decisions.matters.queries.appeals import list_signed_paragraphs
 from app.decisions.matters.services import appeals
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import hash_finding_key
+from app.decisions.public_minutes.domain.findings import hash_finding_key
 from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.finance.ledger.queries import read_outlook
-from app.funding.applications.domain import WriterPart
+from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, questions
 from app.funding.casework.domain.registration import Destination, Registration, Routing
@@ -30,7 +30,7 @@ from app.kernel.core import clock
 from app.kernel.database.db import Base
 from app.kernel.database.storage import get_storage
 from app.kernel.mail.statuses import SAVED_AS_FILE_NOTE
-from app.meetings.agenda.domain import MeetingState
+from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import find_last_summons_with_document
 from app.meetings.agenda.services.items import agenda

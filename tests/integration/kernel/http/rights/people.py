@@ -5,7 +5,7 @@ from datetime import date
 from sqlalchemy import select
 
 from app.association.accounts.models import User
-from app.association.organisation.domain import BodyKind
+from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body
 from app.kernel.core.actor import Role
 from tests.support import people

@@ -15,7 +15,8 @@ from app.funding.agreements import services as agreements
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries.drafts import read_terms
-from app.funding.applications.domain import ApplicationState, call_form
+from app.funding.applications.domain import call_form
+from app.funding.applications.domain.states import ApplicationState
 from app.funding.casework.services.received_files import store_uploads
 from app.funding.initiatives.services import import_initiative
 from app.funding.payments.models import PaymentRequest, RequestWriter
@@ -29,7 +30,7 @@ from app.funding.preparation.services.group_meeting.meetings import plan_meeting
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.text.emails import Attachment
-from app.meetings.agenda.domain import ItemKind
+from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import create_meeting
 from app.meetings.minutes.models import AttendanceChange, Paragraph
