@@ -76,20 +76,25 @@ def list_freezing_problems(
     The checks that ask other packages can be limited to ``only`` some §§. The search for the names of all
     applications and grants is then left until the minutes are frozen.
     """
-    left_out = list_items_left_out(session, facts.meeting_id)
-    immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
-    effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
-    references = warn_of_references(session, facts, facts.paragraphs)
+    paragraphs = facts.paragraphs if only is None else only
     searched = facts.paragraphs if only is None else ()
     return [
-        *freeze_checks.freezing_problems(facts, left_out),
+        *_run_blocking_checks(session, facts, paragraphs),
+        *_warn_of_effects(session, facts, paragraphs),
+        *(problem for paragraph in searched for problem in warn_of_named_cases(session, facts, paragraph)),
+        *warn_of_references(session, facts, facts.paragraphs),
+        *(reported_records.warn_of_bullets(session, facts) if only is None else ()),
+    ]
+
+
+def _run_blocking_checks(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
+    """Run every check that can stop the freezing. Some of them also warn."""
+    return [
+        *freeze_checks.freezing_problems(facts, list_items_left_out(session, facts.meeting_id)),
         *check_stand_ins(facts),
         *_check_seats(session, facts, facts.paragraphs),
-        *effects,
-        *(problem for paragraph in searched for problem in warn_of_named_cases(session, facts, paragraph)),
-        *immediate,
-        *references,
-        *(reported_records.warn_of_bullets(session, facts) if only is None else ()),
+        *_effect_problems(session, facts, paragraphs),
+        *check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts)),
     ]
 
 
@@ -100,6 +105,7 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
         *immediate_problems(facts, paragraph),
         *(problem for problem in _check_seats(session, facts, [paragraph]) if problem.position == paragraph.place),
         *_effect_problems(session, facts, [paragraph]),
+        *_warn_of_effects(session, facts, [paragraph]),
         *warn_of_named_cases(session, facts, paragraph),
         *references,
     ]
@@ -117,11 +123,16 @@ def _effect_problems(session: Session, facts: MinutesFacts, paragraphs: Sequence
     hook_findings = (problem for hook_problems in access.lock_checks(session, facts) for problem in hook_problems)
     return [
         *(problem for paragraph in paragraphs for problem in rulings.list_ruling_problems(session, facts, paragraph)),
+        *(problem for problem in hook_findings if problem.position in places),
+    ]
+
+
+def _warn_of_effects(session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]) -> list[Problem]:
+    return [
         *warn_of_frame(session, facts, *paragraphs),
         *(problem for paragraph in paragraphs for problem in warn_of_moved_meeting(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_decisions_between(session, facts, paragraph)),
         *(problem for paragraph in paragraphs for problem in warn_of_changed_proposal(session, facts, paragraph)),
-        *(problem for problem in hook_findings if problem.position in places),
     ]
 
 
@@ -193,7 +204,7 @@ def freeze_minutes(
         raise DomainError("freeze.not_drafting")
     facts = queries.load_minutes(session, locked_meeting.id)
     context = access.build_current_context(session, facts)
-    _require_complete_and_unchanged("freeze", list_freezing_problems(session, facts), version, context)
+    _require_complete_and_unchanged("freeze", _run_blocking_checks(session, facts, facts.paragraphs), version, context)
     unsaved_texts = queries.list_unsaved_texts(session, locked_meeting.id)
     unsaved_authors = {unsaved_text.written_by for unsaved_text in unsaved_texts}
     if unsaved_authors and not without_unsaved:
