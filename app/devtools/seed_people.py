@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.domain.demonstration import PUBLISHED_APP_SECRET, PUBLISHED_PASSWORD
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services import strong
 from app.association.organisation.domain.bodies import PartyType
 from app.kernel.core import clock

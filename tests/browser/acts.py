@@ -10,7 +10,7 @@ from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 from playwright.sync_api import TimeoutError as WaitedInVain
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services import strong
 from app.devtools.demo.people import load_association
 from app.devtools.seed_people import APP_SECRET, PASSWORD

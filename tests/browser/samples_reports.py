@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.funding.reports.domain import Period
+from app.funding.reports.domain.periods import Period
 from app.funding.reports.queries import schedules
 
 Maker = Callable[[Session], Iterable[dict[str, Any]]]

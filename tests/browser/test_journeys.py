@@ -10,7 +10,7 @@ from playwright.sync_api import Page, Response, expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.core import clock as kernel_clock
 from app.kernel.mail.outbox import OutboxMessage

@@ -15,7 +15,7 @@ from app.decisions.matters.services import find_matter, late_rulings
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import drafts, signatures
 from tests.factories.cycle import office, signers
 from tests.factories.people import PASSWORD, World, actor_for

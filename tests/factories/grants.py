@@ -17,7 +17,7 @@ from app.funding.ledger.queries import read_initiative
 from app.kernel.core import clock
 from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items import agenda
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes.models import Paragraph
 from tests.factories import board, cycle

@@ -5,7 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import sort_key
+from app.association.accounts.domain.names import sort_key
 from app.association.accounts.models import Person, User
 from app.association.accounts.services import strong
 from app.association.organisation.domain.bodies import BodyKind, PartyType

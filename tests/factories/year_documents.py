@@ -9,10 +9,11 @@ from app.association.register.domain.rulings import Verdict
 from app.devtools.seed_files import one_page_pdf
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
-from app.finance.books.domain import AccountChart
+from app.finance.books.domain.states import AccountChart
+from app.finance.statements.domain import PaperKind
 from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
-from app.reporting.annual_report.domain import PaperKind, outline
+from app.reporting.annual_report.domain import outline
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import adoption, drafts, signatures
 from tests.factories import decisions, meetings

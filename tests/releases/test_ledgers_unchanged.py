@@ -14,7 +14,7 @@ import pytest
 
 from app import create_app
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import WITH_ASSOCIATION, RequestState
+from app.funding.payments.domain.requests import WITH_ASSOCIATION, RequestState
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.ops import backup

@@ -13,7 +13,7 @@ import pytest
 from alembic import command
 from sqlalchemy import create_engine, text
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.database.s3_storage import S3Storage
 from app.kernel.ops import backup

@@ -7,7 +7,8 @@ from flask.testing import FlaskClient
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token, sort_key
+from app.association.accounts.domain.login_limits import hash_token
+from app.association.accounts.domain.names import sort_key
 from app.association.accounts.models import LoginSession, Person, User
 from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, Seat

@@ -3,7 +3,7 @@
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import Totp, User
 from app.association.accounts.services.strong import compute_totp_code, decrypt_secret, encrypt_secret
 from app.kernel.core import clock

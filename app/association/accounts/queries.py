@@ -10,7 +10,8 @@ from typing import cast
 from sqlalchemy import ColumnElement, Select, bindparam, exists, func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.accounts import domain, models
+from app.association.accounts import models
+from app.association.accounts.domain import login_limits, names
 from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.domain.providers import Provider, ProviderKind
 from app.association.accounts.models import (
@@ -117,7 +118,7 @@ class OpenSession:
 
     def is_fresh(self, now: datetime) -> bool:
         """Whether the session was opened within ``FRESH_LOGIN``."""
-        return now - self.created_at <= domain.FRESH_LOGIN
+        return now - self.created_at <= login_limits.FRESH_LOGIN
 
     def refuse_after_eid(self) -> None:
         """Raise DomainError if the session was opened with an e-ID.
@@ -208,12 +209,12 @@ def is_email_shared(session: Session, email: str, person_id: int) -> bool:
 
 def find_user_by_email(session: Session, email: str) -> User | None:
     """Return the login with this e-mail address, open or closed, with its person."""
-    statement = select(User).where(User.email == domain.normalize_email(email))
+    statement = select(User).where(User.email == names.normalize_email(email))
     return session.scalar(statement.options(joinedload(User.person)))
 
 
 def has_login(session: Session, address: str) -> bool:
-    has_address = func.lower(Person.email) == domain.normalize_email(address)
+    has_address = func.lower(Person.email) == names.normalize_email(address)
     statement = select(User.id).join(User.person).where(has_address, User.closed_at.is_(None), User.is_activated)
     return session.scalar(statement.limit(1)) is not None
 
@@ -242,7 +243,9 @@ def list_logins_with_published_app(session: Session) -> list[str]:
 def find_open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
     """Return a token's session; None if unknown, expired, revoked or its login is closed."""
     statement = _select_open_session(
-        token_hash=domain.hash_token(token), opened_after=now - domain.ABSOLUTE_LIFE, seen_after=now - domain.IDLE_LIFE
+        token_hash=login_limits.hash_token(token),
+        opened_after=now - login_limits.ABSOLUTE_LIFE,
+        seen_after=now - login_limits.IDLE_LIFE,
     )
     return db.fetch_first(session, OpenSession, statement)
 
@@ -274,12 +277,12 @@ def _select_open_session(*, token_hash: str, opened_after: datetime, seen_after:
 
 def find_user_id_by_token(session: Session, token: str) -> int | None:
     """Return the id of the user a session token belongs to, even if it has expired."""
-    return session.scalar(select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token)))
+    return session.scalar(select(LoginSession.user_id).where(LoginSession.token_hash == login_limits.hash_token(token)))
 
 
 def list_open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[LoginSession]:
     """Return the person's open sessions, the latest used first."""
-    is_open = _build_open_conditions(now - domain.ABSOLUTE_LIFE, now - domain.IDLE_LIFE)
+    is_open = _build_open_conditions(now - login_limits.ABSOLUTE_LIFE, now - login_limits.IDLE_LIFE)
     statement = select(LoginSession).where(LoginSession.user_id == user_id, *is_open)
     latest_first = LoginSession.last_seen_at.desc(), LoginSession.id.desc()
     return session.scalars(statement.order_by(*latest_first)).all()
@@ -322,7 +325,7 @@ def find_invitation(session: Session, token: str) -> Invitation | None:
     """
     return session.scalar(
         select(Invitation)
-        .where(Invitation.token_hash == domain.hash_token(token))
+        .where(Invitation.token_hash == login_limits.hash_token(token))
         .options(joinedload(Invitation.user).joinedload(User.person))
         .with_for_update(of=Invitation)
     )
@@ -424,9 +427,9 @@ def find_pending_login(session: Session, token: str, *, now: datetime) -> Pendin
         select(PendingLogin)
         .join(User)
         .where(
-            PendingLogin.token_hash == domain.hash_token(token),
+            PendingLogin.token_hash == login_limits.hash_token(token),
             PendingLogin.consumed_at.is_(None),
-            PendingLogin.created_at > now - domain.PENDING_LIFE,
+            PendingLogin.created_at > now - login_limits.PENDING_LIFE,
             User.closed_at.is_(None),
         )
         .options(joinedload(PendingLogin.user).joinedload(User.person))

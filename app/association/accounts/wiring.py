@@ -4,7 +4,8 @@ from flask import Flask
 from flask_login import LoginManager
 
 from app.association.accounts import cli, queries, routes
-from app.association.accounts.domain import SENTENCES, outside
+from app.association.accounts.domain import outside
+from app.association.accounts.domain.error_messages import SENTENCES
 from app.association.accounts.routes import (
     account,
     answers,

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from sqlalchemy import Text, cast, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import normalize_email
+from app.association.accounts.domain.names import normalize_email
 from app.association.accounts.models import Invitation, Person, User
 from app.association.outgoing.queries import MAY_ARRIVE, find_word_original
 from app.kernel.core import clock

@@ -21,7 +21,7 @@ from app.kernel.text.swedish import capfirst, format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
-from app.meetings.corrections.domain import list_paragraph_texts
+from app.meetings.corrections.domain.correction import list_paragraph_texts
 from app.meetings.corrections.queries import map_corrections_by_paragraph
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes

@@ -32,7 +32,7 @@ from app.kernel.text.sensitive_content import SensitiveFinding
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain.meeting.progress import map_annex_names_by_sha256
-from app.meetings.corrections.domain import format_correction_title, list_paragraph_texts
+from app.meetings.corrections.domain.correction import format_correction_title, list_paragraph_texts
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes

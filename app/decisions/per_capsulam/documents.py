@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import describe_assurance
+from app.association.accounts.domain.second_factors import describe_assurance
 from app.association.organisation.queries import settings as settings_queries
 from app.decisions.per_capsulam import queries
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, describe_votes
@@ -14,7 +14,7 @@ from app.documents.word import parse_prose
 from app.kernel.core import clock
 from app.kernel.http import ui
 from app.kernel.text.swedish import format_datetime
-from app.meetings.minutes.domain.sentences import BY_THE_REGISTER, describe_vacant_seats
+from app.meetings.minutes.domain.attendance.attendance_sentences import BY_THE_REGISTER, describe_vacant_seats
 
 _FORM = (
     "Beslutet är fattat per capsulam: {who} har svarat för sig, utan sammanträde."

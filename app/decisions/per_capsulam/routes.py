@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, abort, flash, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain
 from app.association.accounts import queries as accounts
+from app.association.accounts.domain import second_factors
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.matters import CasePanel
 from app.association.register.domain.rulings import MatterRuling
@@ -28,8 +28,8 @@ from app.kernel.http import ui
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_vacant_seats
 from app.meetings.minutes.domain.decision.decision_list import ListedDecision
-from app.meetings.minutes.domain.sentences import describe_vacant_seats
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -89,7 +89,7 @@ def decision(decision_id: int) -> ViewResponse:
         show_answers=show_answers,
         form_words=FORM_WORDS,
         matter_words=MATTER_WORDS,
-        shown_by=domain.describe_assurance,
+        shown_by=second_factors.describe_assurance,
         votes=describe_votes(queries.list_counted_answers(question)) if question.number else "",
         export=sealing.find_export(session, file_id, sealed=True) if file_id else None,
         entries=entries,

@@ -16,6 +16,7 @@ from app.devtools.demo import following_goals, frozen_on
 from app.devtools.demo.reporting import invented
 from app.devtools.demo.surveys import invent_counts
 from app.finance.activities.services import store_activity
+from app.finance.statements.domain import PaperKind
 from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
@@ -29,7 +30,6 @@ from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.services import contents, drafts
 from app.reporting.indicators import services as indicators

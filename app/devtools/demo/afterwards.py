@@ -24,7 +24,7 @@ from app.kernel.core.days import working_day_on_or_before
 from app.kernel.database import db
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph

@@ -15,10 +15,10 @@ from app.devtools.demo.play import Player
 from app.devtools.seed_files import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
+from app.finance.statements.domain import PaperKind
 from app.funding.figures.services.contents_pages import measuring_in_place
 from app.kernel.database import memo
 from app.reporting.annual_report import queries, services
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import adoption, audits, contents, dispatch, drafts, signatures

@@ -14,8 +14,8 @@ from app.association.organisation import queries as organisation
 from app.devtools.demo import earlier_years, frozen_on
 from app.devtools.seed_files import read_seed
 from app.finance.books import queries, services
-from app.finance.books.domain import AccountChart
 from app.finance.books.domain.outcome import Contingencies, LinePlacement
+from app.finance.books.domain.states import AccountChart
 from app.funding.payments import queries as payments
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

@@ -11,8 +11,8 @@ from app.devtools.demo.plans import ITEMS
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries
-from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import spread_over_lines
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requests
 from app.funding.payments.services.confirmations import confirm_as_shown

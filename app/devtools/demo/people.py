@@ -6,8 +6,8 @@ from datetime import date
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import sort_key
 from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
+from app.association.accounts.domain.names import sort_key
 from app.association.accounts.models import Person, Totp, User
 from app.association.accounts.services import strong
 from app.association.organisation.domain.bodies import ROLE_WORDS, BodyKind

@@ -9,9 +9,10 @@ from flask.cli import AppGroup
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books import documents
-from app.finance.books.domain import CHART_LABELS, charts, checks, outcome
+from app.finance.books.domain import charts, checks, outcome
 from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile
 from app.finance.books.domain.lines import all_lines
+from app.finance.books.domain.states import CHART_LABELS
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor, to_kronor
 from app.kernel.text import skipped_content

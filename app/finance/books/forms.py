@@ -13,10 +13,11 @@ from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.fields.choices import SelectChoice
 from wtforms.validators import Optional, ValidationError
 
-from app.finance.books.domain import CHART_LABELS, AccountChart, charts, checks
+from app.finance.books.domain import charts, checks
 from app.finance.books.domain.bookkeeping_file import dimension_of
 from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_LABELS, BookLine, StatementSection
 from app.finance.books.domain.outcome import CONTINGENCY_LABELS, Contingencies, LinePlacement
+from app.finance.books.domain.states import CHART_LABELS, AccountChart
 from app.finance.books.domain.suggestions import suggest_project_name
 from app.finance.books.models import Book
 from app.finance.books.services import KEY_FIGURE_LABELS, NEW_LINE, Period

@@ -7,10 +7,11 @@ from typing import Any
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, LargeBinary, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
-from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
+from app.finance.books.domain import charts
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection
 from app.finance.books.domain.outcome import format_period
+from app.finance.books.domain.states import STATE_TAGS, AccountChart, BookState
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays

@@ -20,7 +20,7 @@ from app.finance.activities.queries import (
     list_projects,
     read_activities,
 )
-from app.finance.books.domain import PENDING_STATES, BookState, charts, checks
+from app.finance.books.domain import charts, checks
 from app.finance.books.domain.bookkeeping_file import Balances
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
@@ -31,6 +31,7 @@ from app.finance.books.domain.lines import (
     custom_line_key,
 )
 from app.finance.books.domain.outcome import BookMapping, BookOutcome, Contingencies, KeyFigures, LinePlacement
+from app.finance.books.domain.states import PENDING_STATES, BookState
 from app.finance.books.domain.suggestions import suggest_placement
 from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast

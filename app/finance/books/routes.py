@@ -10,9 +10,10 @@ from flask import Blueprint, flash, render_template, request, url_for
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.activities.queries import read_activities
-from app.finance.books import domain, forms, queries, services
-from app.finance.books.domain import KEEP_BOOKS, PENDING_STATES, SEE_BOOKS, BookState, book_tables, checks, outcome
+from app.finance.books import forms, queries, services
+from app.finance.books.domain import book_tables, checks, error_messages, outcome
 from app.finance.books.domain.lines import EQUITY_BROUGHT, LINE_PREFIX, SECTION_LABELS, StatementSection
+from app.finance.books.domain.states import CHART_LABELS, FETCH_FILE, KEEP_BOOKS, PENDING_STATES, SEE_BOOKS, BookState
 from app.finance.books.models import Book
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Table
@@ -40,7 +41,7 @@ pages = Blueprint("books", __name__, url_prefix="/bokforing")
 
 
 _FILE = "/filer/<int:book_id>"
-_TOO_LARGE = domain.SENTENCES["books.too_large"]
+_TOO_LARGE = error_messages.SENTENCES["books.too_large"]
 
 
 @pages.get("")
@@ -174,7 +175,7 @@ def show(book_id: int) -> ViewResponse:
         consequences=list(_describe_consequences(book)),
         breaks=queries.list_opening_gaps_for_book(session, book),
         is_of_other_organisation=queries.has_other_organisation_number(session, book),
-        chart=domain.CHART_LABELS[book.chart],
+        chart=CHART_LABELS[book.chart],
         balance_label=checks.YEAR_BALANCE_LABELS[checks.classify_balance(book.parsed.years[book.year_index])],
         events=audit_log.list_entries(session, book),
     )
@@ -212,7 +213,7 @@ def _describe_consequences(book: Book) -> Iterator[str]:
 
 
 @pages.get(f"{_FILE}/fil")
-@requires(domain.FETCH_FILE)
+@requires(FETCH_FILE)
 def original(book_id: int) -> ViewResponse:
     """Download the original uploaded file."""
     book = queries.get_book(db.session(), book_id)

@@ -14,11 +14,12 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
-from app.finance.books import documents, domain, queries
-from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
+from app.finance.books import documents, queries
+from app.finance.books.domain import charts, checks, outcome
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key
 from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
+from app.finance.books.domain.states import BOOK, PENDING_STATES, AccountChart, BookEvent, BookState
 from app.finance.books.models import Book, ContingencyRecord, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
 from app.funding.ledger.domain.activities import Activity
@@ -72,7 +73,7 @@ def _lock_books(session: Session, book: Book | None = None, version: int = 0) ->
 
 
 def _transition_book(session: Session, actor: Actor, book: Book, event: BookEvent, audit_message: str) -> None:
-    audit_log.Transitioner(domain.BOOK)(session, actor, book, event, audit_message, len(book.unplaced))
+    audit_log.Transitioner(BOOK)(session, actor, book, event, audit_message, len(book.unplaced))
 
 
 def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
@@ -80,7 +81,7 @@ def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
     _lock_books(session)
     existing_books = queries.list_books(session)
     for existing in existing_books:
-        if existing.sha256 == upload.sha256 and existing.state in domain.PENDING_STATES:
+        if existing.sha256 == upload.sha256 and existing.state in PENDING_STATES:
             return existing
     parsed = replace(upload.parsed, names=_repair_names(upload.parsed.names, existing_books))
     book = Book(
@@ -132,7 +133,7 @@ class Period:
 def confirm_period(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
     """Save a book's period, and copy placements from the other books."""
     _lock_books(session, book, version)
-    if book.state not in domain.PENDING_STATES or period.year_index not in book.parsed.years:
+    if book.state not in PENDING_STATES or period.year_index not in book.parsed.years:
         raise DomainError("transition.not_allowed")
     checks.require_valid_end_date(book.parsed.years[period.year_index], period.ends_on, clock.today())
     book.ends_on, book.year_index = period.ends_on, period.year_index
@@ -273,7 +274,7 @@ def _apply_placements(
 def use_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Put a book into use, replacing any other in use that ends on the same day."""
     _lock_books(session, book, version)
-    domain.BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
+    BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
     if replaced_book := queries.find_book_in_use_ending_on(session, book.ends_on):
         _transition_book(session, actor, replaced_book, BookEvent.REPLACE, f"ersatte filen med {book.filename}")
     _transition_book(session, actor, book, BookEvent.USE, f"började använda {book.display_name}")
@@ -290,7 +291,7 @@ def withdraw_book(session: Session, *, actor: Actor, book: Book, version: int) -
 def remove_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Remove a file that is not used and has not been replaced."""
     _lock_books(session, book, version)
-    if book.state not in domain.PENDING_STATES:
+    if book.state not in PENDING_STATES:
         raise DomainError("transition.not_allowed")
     _record_audit(session, actor, book, "remove", f"tog bort filen {book.filename}", gone=True)
     session.delete(book)

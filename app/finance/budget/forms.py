@@ -12,7 +12,7 @@ from app.finance.budget.domain import SENTENCES, contribution_shares, pasted_bud
 from app.finance.budget.domain.consultation import STANCE_LABELS, Answer, Stance
 from app.finance.budget.domain.contribution_shares import BASIS_LABELS, Basis, Member, MemberShare, Request
 from app.funding.ledger.domain.activities import label_activities
-from app.funding.payments.domain import GIROS
+from app.funding.payments.domain.requests import GIROS
 from app.kernel.core import clock, money
 from app.kernel.http.forms import (
     ConfirmForm,

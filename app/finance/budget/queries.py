@@ -9,7 +9,7 @@ from typing import Any, Literal
 from sqlalchemy import Integer, Select, cast, extract, func, literal, null, select, union
 from sqlalchemy.orm import Session, joinedload
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.organisation import queries as organisation
 from app.association.organisation.models import MemberOrganisation
 from app.association.register.domain.matters import MeetingAhead

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import Row, Select, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from app.association.accounts.domain import INTERVENTION_ACTIONS, INTERVENTION_OR_INVITE_ACTIONS
+from app.association.accounts.domain.second_factors import INTERVENTION_ACTIONS, INTERVENTION_OR_INVITE_ACTIONS
 from app.association.accounts.models import Person, User
 from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Association, Body, Seat

@@ -5,7 +5,7 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import INTERVENTION_ACTIONS
+from app.association.accounts.domain.second_factors import INTERVENTION_ACTIONS
 from app.association.accounts.queries import get_person_entity
 from app.association.accounts.services import expire_invitations
 from app.association.organisation import queries as organisation

@@ -37,7 +37,7 @@ from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain import UNKNOWN_YEAR, Ending, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity, EarlyEnd, build_funded_activity, build_project_activity
-from app.funding.payments.domain import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
+from app.funding.payments.domain.requests import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.models import (
     CarryOver,
     ClaimYear,

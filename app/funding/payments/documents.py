@@ -11,9 +11,9 @@ from app.documents.word import parse_prose
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries
-from app.funding.payments.domain import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.account import Account, Key, LineAccount, allocate_to_grants
 from app.funding.payments.domain.columns import sum_column
+from app.funding.payments.domain.requests import AMOUNT_WORDS, RequestState
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.domain.years import YearAccount, list_columns
 from app.funding.payments.models import Payment, PaymentList, PaymentPart, PaymentRequest

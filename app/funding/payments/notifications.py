@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.payments import queries
-from app.funding.payments.domain import NEXT_STEP, STEP_WORDS, RequestState
+from app.funding.payments.domain.requests import NEXT_STEP, STEP_WORDS, RequestState
 from app.funding.payments.models import Payment, PaymentRequest, RepaymentClaim
 from app.funding.reports.queries import access
 from app.kernel.core import clock

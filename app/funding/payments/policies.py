@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain.permissions import READ_REGISTER
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments.domain import APPROVE_REQUEST
+from app.funding.payments.domain.requests import APPROVE_REQUEST
 from app.funding.payments.models import LineChange, Payment, RepaymentClaim, VoidableEntry, Waiver
 from app.funding.rulings.queries.conditions import DecidedConditions
 from app.kernel.core.actor import Actor

@@ -6,7 +6,8 @@ from app.association.register.services.hooks import case_panels
 from app.association.reminders.services import awaited
 from app.funding.agreements.services import agreement_signed, signing_postponed
 from app.funding.initiatives.services import last_day_changed
-from app.funding.payments import domain, notifications, queries, routes
+from app.funding.payments import notifications, queries, routes
+from app.funding.payments.domain import error_messages
 from app.funding.payments.domain.columns import sum_column
 from app.funding.payments.domain.vat import sum_paid
 from app.funding.payments.routes import accounts, payees, payment_lists, requests
@@ -17,7 +18,7 @@ from app.kernel.core.todo import tasks
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     app.jinja_env.globals.update(sum_column=sum_column, sum_paid=sum_paid)
     for part in (requests, payees, accounts, payment_lists):
         app.register_blueprint(part.pages)

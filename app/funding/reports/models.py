@@ -8,8 +8,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.files.models import FileVersion
 from app.funding.figures.models import FigureBatch
-from app.funding.reports.domain import Period, ReportState
 from app.funding.reports.domain.acceptance import Line, Refusal
+from app.funding.reports.domain.periods import Period, ReportState
 from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check, from_row

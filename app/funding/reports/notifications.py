@@ -14,7 +14,7 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.reminders.domain import Key
 from app.association.reminders.queries import get_stopped_keys
 from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
-from app.funding.reports.domain import Period
+from app.funding.reports.domain.periods import Period
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries import access
 from app.funding.reports.queries.schedules import Schedule, list_unfinished_schedules

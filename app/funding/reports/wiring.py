@@ -4,7 +4,8 @@ from flask import Flask
 
 from app.association.outgoing.services import named_only
 from app.association.reminders.services import awaited
-from app.funding.reports import domain, notifications, routes
+from app.funding.reports import notifications, routes
+from app.funding.reports.domain import error_messages
 from app.funding.reports.queries import access
 from app.funding.reports.routes import follow_up_group, panels, results
 from app.funding.reports.services.offers import offer_situation
@@ -14,7 +15,7 @@ from app.meetings.agenda.services import annex_offers
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
     app.register_blueprint(follow_up_group.pages)

@@ -10,9 +10,9 @@ from datetime import datetime, timedelta
 from app.kernel.core.actor import is_auditor, is_office, permission
 from app.kernel.text.spreadsheets.table_writer import Row
 from app.kernel.text.swedish import capfirst, format_time
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_change
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.sentences import describe_change
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 
 EXPORT_ATTENDANCE = permission("attendance.export", is_office, is_auditor)

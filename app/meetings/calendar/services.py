@@ -8,7 +8,7 @@ from icalendar import Event
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.personal_links.domain import LinkShape

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from app.documents.word import Properties
 from app.kernel.core import clock
 from app.kernel.text.swedish import join_words
-from app.meetings.corrections.domain import (
+from app.meetings.corrections.domain.correction import (
     APPROVED,
     FIRST_PAGE_UNCHANGED,
     LAW,

@@ -9,7 +9,7 @@ from wtforms import BooleanField, Field, HiddenField, SelectField
 
 from app.kernel.core.errors import DomainError
 from app.kernel.http.forms import DateField, Form, LongTextField, MultiCheckboxField, ReauthForm, TextField, TimeField
-from app.meetings.corrections.domain import MAX_TEXT_LENGTH, CorrectionRequest
+from app.meetings.corrections.domain.correction import MAX_TEXT_LENGTH, CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange, PersonChange
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import MinutesFacts

@@ -15,7 +15,7 @@ from app.kernel.database.append_only import append_only, reject_unless
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.holds import Stays
 from app.meetings.agenda.models import Meeting
-from app.meetings.corrections.domain import FIRST_PAGE
+from app.meetings.corrections.domain.correction import FIRST_PAGE
 from app.meetings.minutes.models import WORDS_OF_PARAGRAPH, MinutesVersion, Paragraph
 
 

@@ -12,7 +12,7 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import Annex, Meeting
-from app.meetings.corrections.domain import FIRST_PAGE
+from app.meetings.corrections.domain.correction import FIRST_PAGE
 from app.meetings.corrections.domain.first_page import FirstPageChange, apply_change
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.minutes.domain.facts import MinutesFacts

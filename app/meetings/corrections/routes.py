@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain
 from app.association.accounts import queries as accounts
+from app.association.accounts.domain import second_factors
+from app.association.accounts.domain.permissions import MANAGE_PEOPLE
 from app.association.organisation.queries import list_members
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.matters import CasePanel
@@ -29,12 +30,12 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain.meeting.panels import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries
-from app.meetings.corrections.domain import (
+from app.meetings.corrections.domain import first_page
+from app.meetings.corrections.domain.correction import (
     CORRECTOR_WORDS,
     FIRST_PAGE,
     FIRST_PAGE_LABEL,
     describe_awaited,
-    first_page,
     format_correction_title,
     format_target,
 )
@@ -360,7 +361,7 @@ def _render_waiting_page(
 
 
 def _list_renamed(meeting: Meeting, row: Correction | CorrectionProposal) -> list[tuple[int, str]]:
-    may_rename = require_actor().may(domain.MANAGE_PEOPLE)
+    may_rename = require_actor().may(MANAGE_PEOPLE)
     return drafts.list_renamed(db.session(), meeting.id, row.first_page) if may_rename else []
 
 
@@ -457,7 +458,7 @@ def correction(day: date, number: int) -> ViewResponse:
         correction=signed_correction,
         meeting=signed_correction.meeting,
         d=signed_correction.file_version.data,
-        strong=domain.describe_assurance(signed_correction.assurance),
+        strong=second_factors.describe_assurance(signed_correction.assurance),
         sealed=sealing.find_export(db.session(), signed_correction.file_version_id, sealed=True),
         href=_build_paragraph_url(signed_correction),
         compared=describe_scans(db.session(), [signed_correction.scan_id] if signed_correction.scan_id else []),

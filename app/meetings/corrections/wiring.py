@@ -11,14 +11,15 @@ from app.kernel.database.audit_chain import verifications
 from app.kernel.database.exchange.formats import FilePart, Omitted
 from app.meetings.agenda.services import workspace_panels
 from app.meetings.agenda.services.items.waiting_matters import matter_names
-from app.meetings.corrections import domain, queries, routes
+from app.meetings.corrections import queries, routes
+from app.meetings.corrections.domain import error_messages
 from app.meetings.corrections.models import Correction
 from app.meetings.corrections.services import notes, registration
 from app.meetings.minutes.exchange import MEETING
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     _register_export_part()
     app.register_blueprint(routes.pages)
     workspace_panels.subscribe(routes.build_meeting_panel)

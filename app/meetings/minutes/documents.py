@@ -10,15 +10,14 @@ from app.documents.kinds.layout import describe_person
 from app.documents.signed_papers.domain import Passage
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
-from app.meetings.corrections.domain import list_paragraph_texts
-from app.meetings.minutes.domain import sentences
-from app.meetings.minutes.domain.attendance import recusal_text, roster_text
+from app.meetings.corrections.domain.correction import list_paragraph_texts
+from app.meetings.minutes.domain.attendance import attendance_lists, attendance_sentences, recusal_text
 from app.meetings.minutes.domain.decision import outcomes, quick_outcomes
 from app.meetings.minutes.domain.decision.printed_proposal import list_printed_proposal
 from app.meetings.minutes.domain.decision.standard_clauses import UNDECIDED
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
-from app.meetings.minutes.domain.lifecycle import adjournment_days
-from app.meetings.minutes.domain.locking import freeze_checks
+from app.meetings.minutes.domain.lifecycle import adjournment_days, breaks
+from app.meetings.minutes.domain.signatures import signing_deadline
 from app.meetings.minutes.domain.signatures.signers import (
     build_signature_row,
     format_signed_spans,
@@ -26,7 +25,7 @@ from app.meetings.minutes.domain.signatures.signers import (
     list_signers,
 )
 from app.meetings.minutes.domain.terms import ROSTER_KEYS, build_extract_signatures, format_runs_label, group_into_runs
-from app.meetings.minutes.domain.voting import deliberation_text, reservations
+from app.meetings.minutes.domain.voting import deliberation_context, reservations, statements
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
@@ -36,7 +35,7 @@ _STOCK_SENTENCES = {quick_outcomes.NO_INFORMATION, quick_outcomes.NO_OTHER_QUEST
 
 def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Build the context of the minutes, which is frozen with them and shown on their page."""
-    lists = roster_text.build_roster(facts)
+    lists = attendance_lists.build_roster(facts)
     signers = list_signers(facts)
     days = adjournment_days.format_dates_in_words(facts)
     meeting_name = f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde {days}"
@@ -49,7 +48,7 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
         "dnr": facts.case_number,
         "rubrik": f"Protokoll från {meeting_name}",
         **add_person_details({**_build_roster_lists(lists), "franvarande": _build_absent_list(lists.absent)}),
-        "plats_och_tid": f"{facts.place}, {outcomes.format_sitting_hours(facts)}",
+        "plats_och_tid": f"{facts.place}, {breaks.format_sitting_hours(facts)}",
         "justerare": join_words(person.name for person in facts.attesters),
         "justeringens_plats_och_tid": _describe_attestation_place(facts),
         "justeras_senast": compute_attestation_dates(facts).last_day.isoformat(),
@@ -77,9 +76,9 @@ def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Conte
     }
 
 
-def compute_attestation_dates(facts: MinutesFacts) -> freeze_checks.AttestationDates:
+def compute_attestation_dates(facts: MinutesFacts) -> signing_deadline.AttestationDates:
     """Return when the minutes are to be attested, by the association's rules (rule K7)."""
-    return freeze_checks.attestation_dates(facts.hours.last_day, facts.charter)
+    return signing_deadline.attestation_dates(facts.hours.last_day, facts.charter)
 
 
 def build_signed_context(version: MinutesVersion) -> Context:
@@ -139,7 +138,11 @@ def build_extract_context(
 def _describe_attestation_place(facts: MinutesFacts) -> str:
     """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", as far as it is agreed."""
     place, day, clock_time = facts.attestation_place, facts.attestation_on, facts.attestation_time
-    when = f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.format_time_suffix(clock_time)}" if day else ""
+    when = (
+        f"{format_day(day, 'EEEE')}en den {format_day(day)}{attendance_sentences.format_time_suffix(clock_time)}"
+        if day
+        else ""
+    )
     return capfirst(", ".join(filter(None, (place, when))))
 
 
@@ -152,7 +155,7 @@ def add_person_details(context: Mapping[str, Any]) -> Context:
     }
 
 
-def _build_roster_lists(lists: roster_text.Roster) -> Context:
+def _build_roster_lists(lists: attendance_lists.Roster) -> Context:
     groups = (lists.deciding, lists.not_serving, lists.others)
     return {
         name: [_build_person_context(name, entry) for entry in group]
@@ -160,7 +163,7 @@ def _build_roster_lists(lists: roster_text.Roster) -> Context:
     }
 
 
-def _build_absent_list(entries: Sequence[roster_text.RosterLine]) -> list[Value]:
+def _build_absent_list(entries: Sequence[attendance_lists.RosterLine]) -> list[Value]:
     """Build the cover's list of seat holders who never attended."""
     return [
         {name: value for name, value in _build_person_context("franvarande", entry).items() if name != "paragrafer"}
@@ -168,7 +171,7 @@ def _build_absent_list(entries: Sequence[roster_text.RosterLine]) -> list[Value]
     ]
 
 
-def _build_person_context(group: str, entry: roster_text.RosterLine) -> Context:
+def _build_person_context(group: str, entry: attendance_lists.RosterLine) -> Context:
     person: Context = {
         "namn": entry.name,
         "roll": entry.role,
@@ -188,8 +191,8 @@ def _build_participation(facts: MinutesFacts) -> Context:
     people: list[Context] = []
     participations = []
     for paragraph in facts.paragraphs:
-        lists = _build_roster_lists(roster_text.build_roster_at(facts, paragraph.place))
-        participation: Context = {"beslutsforhet": roster_text.describe_quorum(facts.table, paragraph.place)}
+        lists = _build_roster_lists(attendance_lists.build_roster_at(facts, paragraph.place))
+        participation: Context = {"beslutsforhet": attendance_lists.describe_quorum(facts.table, paragraph.place)}
         for name in ROSTER_KEYS:
             rows = cast("list[Context]", lists[name])
             people += [row for row in rows if row not in people]
@@ -263,15 +266,15 @@ def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
         "bakgrund": parse_prose(paragraph.background),
         "forslag_inledning": proposal_lead if proposal else "",
         "forslag": list(proposal),
-        **deliberation_text.build_deliberation_context(facts, paragraph),
+        **deliberation_context.build_deliberation_context(facts, paragraph),
         "beslut_inledning": _strip_colon(charter.decision_words) if paragraph.clauses else "",
         "beslut": list(paragraph.clauses),
         "reservationer_rubrik": reservations.reservation_heading(facts, paragraph.place),
         "reservationer": list(reservations.reservation_sentences(facts, paragraph.place)),
         "anteckningar": [
             *filter(None, [paragraph.draft.upholding]),
-            *deliberation_text.statement_sentences(facts, paragraph.place),
-            *sentences.leaving_sentences(facts, paragraph.place),
+            *statements.statement_sentences(facts, paragraph.place),
+            *attendance_sentences.leaving_sentences(facts, paragraph.place),
             *outcomes.closing_notes(paragraph, is_never_reached=facts.is_never_reached(paragraph.place)),
             *parse_prose_lines(paragraph.notes),
         ],
@@ -292,8 +295,8 @@ def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     return [
         *adjournment_days.day_sentences(facts, place),
         *outcomes.course_sentences(facts, place),
-        *sentences.presence_sentences(facts, place),
-        *outcomes.break_sentences(facts, place),
+        *attendance_sentences.presence_sentences(facts, place),
+        *breaks.break_sentences(facts, place),
         *_describe_presenter(facts.at(place)),
     ]
 
@@ -307,7 +310,7 @@ def list_generated_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the sentences that Klubba generates for a §, to show to the secretary."""
     return [
         *opening_sentences(facts, place),
-        *sentences.leaving_sentences(facts, place),
+        *attendance_sentences.leaving_sentences(facts, place),
         *recusal_text.recusal_sentences(facts, place),
     ]
 

@@ -24,7 +24,7 @@ from app.meetings.review import queries
 if TYPE_CHECKING:
     from app.association.accounts.queries import PersonRow
     from app.meetings.agenda.models import Meeting
-    from app.meetings.minutes.domain.locking.freeze_checks import AttestationDates
+    from app.meetings.minutes.domain.signatures.signing_deadline import AttestationDates
     from app.meetings.minutes.models import MinutesVersion
     from app.meetings.review.domain import WaitingSigner
 

@@ -12,7 +12,7 @@ from app.funding.applications.domain.states import STANCE_WORDS
 from app.kernel.core.actor import is_office, is_signed_in, permission
 from app.meetings.agenda.domain.summons.replies import ANSWER_WORDS
 from app.meetings.minutes.domain.terms import ABSENCE_WORDS, CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
-from app.meetings.minutes.domain.voting.ballots import CHOICE_WORDS
+from app.meetings.minutes.domain.voting.ballot_results import CHOICE_WORDS
 
 
 @dataclass(frozen=True, slots=True, eq=False)

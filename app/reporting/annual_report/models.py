@@ -9,6 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.documents.secrecy.models import PUBLISHED_FILES
+from app.finance.statements.domain import PaperKind
 from app.kernel.database import holds, points
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
@@ -16,9 +17,9 @@ from app.kernel.database.holds import Stays
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.rich.notation import Notation
-from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import DocumentState, PaperKind, SignatureAnswer
+from app.reporting.annual_report.domain import states
 from app.reporting.annual_report.domain.outline import is_own_annex
+from app.reporting.annual_report.domain.states import DocumentState, SignatureAnswer
 
 _CURRENT = text("replaced_on IS NULL")
 
@@ -106,12 +107,12 @@ class YearDocument(Base):
     @property
     def title(self) -> str:
         """Return "Årsredovisning 2024"."""
-        return domain.format_title(self.kind, self.year)
+        return states.format_title(self.kind, self.year)
 
     @property
     def path(self) -> str:
         """The URL path of the document's page."""
-        return domain.document_path(self.kind, self.year)
+        return states.document_path(self.kind, self.year)
 
 
 class YearSection(Base):

@@ -12,11 +12,13 @@ from app.association.organisation.queries.seats import list_seats_on
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import Awaited, ReminderEmail
+from app.finance.statements.domain import PaperKind
 from app.kernel.database import db
 from app.kernel.mail.templates import Email, render_email, render_text
 from app.kernel.text.swedish import join_words
-from app.reporting.annual_report import domain, queries
-from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain.states import DocumentState, Signatory
 from app.reporting.annual_report.models import YearDocument, YearSending
 
 _DAYS_TO_SIGN = timedelta(days=7)
@@ -67,8 +69,8 @@ def render_cover_note(
         association=get_association_name(session),
         document=document,
         title=format_title_with_audits(document, title),
-        kind=domain.KIND_DEFINITE_FORMS[document.kind],
-        decision=domain.format_decision_reference(document.paragraph_label, adopted_on),
+        kind=states.KIND_DEFINITE_FORMS[document.kind],
+        decision=states.format_decision_reference(document.paragraph_label, adopted_on),
         is_annual=is_annual,
         discharge_request=discharge_request,
         is_to_auditor=member_id is None,
@@ -97,7 +99,7 @@ def build_correction_notice(document: YearDocument, explanation: str) -> Reminde
     email = render_email(
         "reporting/annual_report/email/correction.txt",
         document=document,
-        kind=domain.KIND_DEFINITE_FORMS[document.kind],
+        kind=states.KIND_DEFINITE_FORMS[document.kind],
         is_annual=document.kind is PaperKind.ANNUAL,
         explanation=explanation,
     )

@@ -15,7 +15,7 @@ from app.kernel.database import audit_chain
 from app.kernel.jobs import worker
 from app.meetings.agenda.queries import budget_cases
 from app.reporting.annual_report import notifications, queries, routes, services
-from app.reporting.annual_report.domain import SENTENCES
+from app.reporting.annual_report.domain.error_messages import SENTENCES
 from app.reporting.annual_report.routes import (
     audits,
     contents,

@@ -28,7 +28,7 @@ from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain.meeting.states import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
-from app.reporting.annual_report.domain import KIND_LABELS
+from app.reporting.annual_report.domain.states import KIND_LABELS
 from app.reporting.annual_report.models import YearDocument, YearSection
 from app.site.dashboard.domain import Activity
 

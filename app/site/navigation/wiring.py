@@ -10,8 +10,8 @@ from flask import Flask
 from app.association.inbox.routes import is_in_use as is_inbox_in_use
 from app.decisions.governing.domain import SEE_IN_MENU as SEE_GOVERNING_IN_MENU
 from app.funding.applications.policies import FOLLOW_MONEY
-from app.funding.payments.domain import FOLLOW_PAYMENTS
-from app.funding.reports.domain import SEE_ALL
+from app.funding.payments.domain.requests import FOLLOW_PAYMENTS
+from app.funding.reports.domain.periods import SEE_ALL
 from app.kernel.core.features import Feature
 from app.kernel.http import menu
 from app.kernel.http.menu import Page, Tabs

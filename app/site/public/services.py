@@ -10,7 +10,7 @@ from functools import partial
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import normalize_email
+from app.association.accounts.domain.names import normalize_email
 from app.association.accounts.services import quotas
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from flask import Blueprint, jsonify, render_template, request, url_for
 from sqlalchemy.exc import OperationalError
 
-from app.association.accounts.domain import SEE_PEOPLE
+from app.association.accounts.domain.permissions import SEE_PEOPLE
 from app.association.organisation.queries import get_board
 from app.association.organisation.queries.seats import list_seats_on
 from app.association.register.domain.permissions import KEEP_REGISTER

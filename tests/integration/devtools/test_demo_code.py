@@ -3,7 +3,7 @@
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services import strong
 from app.devtools.demo.people import FOUNDED
 from app.devtools.seed_people import APP_SECRET

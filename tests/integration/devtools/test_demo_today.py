@@ -17,6 +17,7 @@ from app.devtools.demo import loading
 from app.documents.files.models import Document, FileVersion
 from app.finance.books.models import Book
 from app.finance.budget.models import Budget
+from app.finance.statements.domain import PaperKind
 from app.funding.applications.models import GroupMeeting
 from app.funding.initiatives.models import Initiative
 from app.funding.preparation.models import GroupSending
@@ -30,7 +31,6 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.calendar.models import PlannedMeeting
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.queries import find_current_version, list_paragraphs
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.queries import find_document
 from app.site.dashboard.queries import list_recent_activities
 from tests.integration.kernel.http.rights.people import find_user

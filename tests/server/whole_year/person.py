@@ -9,7 +9,7 @@ from urllib.parse import urljoin
 
 from lxml.html import HtmlElement
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.core.clock import now
 from tests.server.whole_year.installation import Installation

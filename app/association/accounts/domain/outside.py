@@ -8,8 +8,8 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.association.accounts.domain import compute_challenge
 from app.association.accounts.domain.providers import Provider
+from app.association.accounts.domain.second_factors import compute_challenge
 from app.kernel.core.errors import DomainError
 from app.kernel.core.limits import HOUR, Limit
 

@@ -5,8 +5,10 @@ import re
 import flask
 from flask import abort, flash, g, render_template, request, url_for
 
-from app.association.accounts import domain, queries
-from app.association.accounts.domain import Purpose
+from app.association.accounts import queries
+from app.association.accounts.domain import login_limits
+from app.association.accounts.domain.login_limits import Purpose
+from app.association.accounts.domain.permissions import MANAGE_PEOPLE, OWN_ACCOUNT
 from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import pages
@@ -23,14 +25,14 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 
 
 @pages.get("/mitt-konto")
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def account() -> ViewResponse:
     """Show the user's own details, the password form and the open sessions."""
     return _render_account(PasswordForm())
 
 
 @pages.post("/mitt-konto")
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def change_password() -> ViewResponse:
     """Change one's own password; other sessions are closed."""
     form = PasswordForm()
@@ -47,7 +49,7 @@ def change_password() -> ViewResponse:
 
 
 @pages.post("/mitt-konto/inloggningar/<int:session_id>/avsluta")
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def revoke_session(session_id: int) -> ViewResponse:
     """Close one of one's own sessions."""
     with db.transaction() as session:
@@ -61,11 +63,11 @@ def _get_session_token() -> str:
 
 def _render_account(form: PasswordForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    current_hash = domain.hash_token(_get_session_token())
+    current_hash = login_limits.hash_token(_get_session_token())
     open_sessions = [
         {
             "id": row.id,
-            "device": domain.describe_device(row.user_agent),
+            "device": login_limits.describe_device(row.user_agent),
             "created_at": row.created_at,
             "last_seen_at": row.last_seen_at,
             "present": row.token_hash == current_hash,
@@ -90,7 +92,7 @@ _BOUND_TO_PATTERNS: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANA
 
 
 @pages.get(_BASE)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def second_factors() -> ViewResponse:
     """Show the user's second factors and those that can be added."""
     session = db.session()
@@ -109,7 +111,7 @@ def _get_onward_url() -> str:
 
 
 @pages.route(f"{_BASE}/kodapp/ny", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def begin_totp() -> ViewResponse:
     """Ask for the password, and make the secret of an authenticator app."""
     form = AppPasswordForm()
@@ -119,7 +121,7 @@ def begin_totp() -> ViewResponse:
 
 
 @pages.route(f"{_BASE}/kodapp", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def confirm_totp() -> ViewResponse:
     """Show the TOTP secret as a QR code and text, and confirm it with a first code."""
     form = AppCodeForm()
@@ -152,7 +154,7 @@ def _show_recovery_codes_or_redirect(message: str, codes: list[str]) -> ViewResp
 
 
 @pages.route(f"{_BASE}/kodapp/ta-bort", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def remove_totp() -> ViewResponse:
     """Ask for password and a factor, and remove the authenticator app."""
     form = FactorForm()
@@ -162,7 +164,7 @@ def remove_totp() -> ViewResponse:
 
 
 @pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def remove_passkey(passkey_id: int) -> ViewResponse:
     """Ask for password and a factor, and remove one of one's passkeys."""
     passkey = factors.get_own_passkey(db.session(), require_actor(), passkey_id)
@@ -173,7 +175,7 @@ def remove_passkey(passkey_id: int) -> ViewResponse:
 
 
 @pages.route(f"{_BASE}/reservkoder", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def renew_recovery_codes() -> ViewResponse:
     """Ask for password and a factor, and show new recovery codes, this once."""
     form = FactorForm()
@@ -195,7 +197,7 @@ def _render_factor_confirmation(form: FactorForm, factor_kind: str, name: str = 
 
 
 @pages.route(f"{_BASE}/passnyckel/ny", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def add_passkey() -> ViewResponse:
     """Register the passkey that the browser creates; needs JavaScript."""
     form = PasskeyForm()
@@ -207,7 +209,7 @@ def add_passkey() -> ViewResponse:
 
 
 @pages.post(f"{_BASE}/passnyckel/fraga")
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def ask_new_passkey() -> ViewResponse:
     """Return the options for registering a passkey as JSON."""
     with db.transaction() as session:
@@ -215,7 +217,7 @@ def ask_new_passkey() -> ViewResponse:
 
 
 @pages.post(f"{_BASE}/fraga")
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def ask_passkey() -> ViewResponse:
     """Return passkey assertion options as JSON, for signing or for changing factors."""
     purpose, bound_to = request.form.get("purpose", ""), request.form.get("bound_to", "")
@@ -227,7 +229,7 @@ def ask_passkey() -> ViewResponse:
 
 
 @pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def reset_second_factor(person_id: int) -> ViewResponse:
     """Confirm and then remove a person's second factors."""
     person = queries.get_person(db.session(), person_id)

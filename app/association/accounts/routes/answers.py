@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, cast
 import flask
 from flask import Response, flash, g, render_template, request
 
-from app.association.accounts import domain, queries
-from app.association.accounts.domain import outside
+from app.association.accounts import queries
+from app.association.accounts.domain import login_limits, outside
 from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider
 from app.association.accounts.forms import LoginForm, SecondStepForm
@@ -115,7 +115,7 @@ def _respond_to_lapsed_attempt(*, is_finished: bool) -> ViewResponse:
 
 
 def _hash_state() -> str:
-    return domain.hash_token(request.args.get("state", ""))
+    return login_limits.hash_token(request.args.get("state", ""))
 
 
 def _start_session(login: sessions.SignedInAs | sessions.SecondStep) -> None:

@@ -5,8 +5,10 @@ from datetime import date
 from flask import g, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain, queries
+from app.association.accounts import queries
+from app.association.accounts.domain.login_limits import Purpose
 from app.association.accounts.domain.outside import AttemptPurpose
+from app.association.accounts.domain.permissions import MANAGE_PEOPLE, OWN_ACCOUNT
 from app.association.accounts.forms import BindForm, InvitationForm, SecondStepForm
 from app.association.accounts.routes import pages, visits
 from app.association.accounts.routes.login_pages import build_json_response
@@ -35,7 +37,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
         if not (
             "step" in request.form
             and form.validate_on_submit()
-            and form.run_service(strong.verify_second_factor, user, purpose=domain.Purpose.LOGIN, **answer)
+            and form.run_service(strong.verify_second_factor, user, purpose=Purpose.LOGIN, **answer)
         ):
             return form.render(
                 "association/accounts/bind_by_link.html",
@@ -52,11 +54,11 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
 def ask_link_passkey(kind: str, token: str) -> ViewResponse:
     with db.transaction() as session:
         user = db.or_404(link_binding.find_login_with_second_factor(session, AttemptPurpose(kind), token))
-        return build_json_response(passkeys.begin_assertion(session, user.id, domain.Purpose.LOGIN))
+        return build_json_response(passkeys.begin_assertion(session, user.id, Purpose.LOGIN))
 
 
 @pages.route(f"{_OWN}/ny", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def bind_identity() -> ViewResponse:
     user_id, available_providers = require_actor().user_id, queries.list_providers()
     if not available_providers:
@@ -77,7 +79,7 @@ def bind_identity() -> ViewResponse:
 
 
 @pages.route(f"{_OWN}/<int:binding_id>/ta-bort", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def unbind_identity(binding_id: int) -> ViewResponse:
     person_id, form = require_actor().person_id, Form()
     binding = queries.get_binding(db.session(), person_id, binding_id)
@@ -87,7 +89,7 @@ def unbind_identity(binding_id: int) -> ViewResponse:
 
 
 @pages.route("/mitt-konto/valj-losenord", methods=GET_POST)
-@requires(domain.OWN_ACCOUNT)
+@requires(OWN_ACCOUNT)
 def add_password() -> ViewResponse:
     user, form = queries.get_user(db.session(), require_actor().user_id), InvitationForm()
     if user.password_hash is not None:
@@ -100,7 +102,7 @@ def add_password() -> ViewResponse:
 
 
 @pages.route("/forbundet/personer/<int:person_id>/kopplingar/<int:binding_id>", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def review_identity(person_id: int, binding_id: int) -> ViewResponse:
     """Show the two names, and let the office approve the binding or end it."""
     binding, form = queries.get_binding(db.session(), person_id, binding_id), Form()
@@ -114,7 +116,7 @@ def review_identity(person_id: int, binding_id: int) -> ViewResponse:
 
 def list_comparison_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return the office's tasks to compare names on pending e-IDs, except the actor's own."""
-    waiting = queries.list_waiting_bindings(session) if actor.may(domain.MANAGE_PEOPLE) else ()
+    waiting = queries.list_waiting_bindings(session) if actor.may(MANAGE_PEOPLE) else ()
     return [
         Task(
             f"Jämför namnet i e-legitimationen för {row.user.person.name}",

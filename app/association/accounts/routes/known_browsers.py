@@ -10,7 +10,7 @@ import flask
 from flask import Response, request
 from itsdangerous import BadSignature, URLSafeSerializer
 
-from app.association.accounts.domain import KnownBrowser
+from app.association.accounts.domain.login_limits import KnownBrowser
 
 _COOKIE = "klubba-webblasare"
 _YEAR = 365 * 24 * 3600

@@ -4,7 +4,8 @@ from typing import Any
 
 from flask import flash, render_template, request, url_for
 
-from app.association.accounts import domain, queries, services
+from app.association.accounts import queries, services
+from app.association.accounts.domain.permissions import MANAGE_PEOPLE, SEE_PEOPLE
 from app.association.accounts.forms import ForgottenPasswordForm, InviteAllForm, InviteForm, PersonForm
 from app.association.accounts.queries import LoginState
 from app.association.accounts.routes import pages
@@ -27,18 +28,18 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
 @pages.get(_PEOPLE)
-@requires(domain.SEE_PEOPLE)
+@requires(SEE_PEOPLE)
 def people() -> ViewResponse:
     """List everybody, by Swedish alphabet."""
     session = db.session()
     assignments_by_person = seat_queries.describe_assignments(session, clock.today())
     rows = [(row, assignments_by_person.get(row.id, [])) for row in queries.list_people(session)]
-    may_manage = require_actor().may(domain.MANAGE_PEOPLE)
+    may_manage = require_actor().may(MANAGE_PEOPLE)
     return render_template("association/accounts/people.html", rows=rows, may_manage=may_manage)
 
 
 @pages.get(_PERSON)
-@requires(domain.SEE_PEOPLE)
+@requires(SEE_PEOPLE)
 def person(person_id: int) -> ViewResponse:
     """Show a person's details, assignments, login and history."""
     session = db.session()
@@ -49,14 +50,14 @@ def person(person_id: int) -> ViewResponse:
         person=person_row,
         assignments=seat_queries.describe_assignments(session, clock.today()).get(person_id, []),
         entries=audit_log.list_entries(session, entity),
-        may_manage=require_actor().may(domain.MANAGE_PEOPLE),
+        may_manage=require_actor().may(MANAGE_PEOPLE),
         bindings=entity.user.bindings if entity.user else [],
         has_factor=bool(person_row.user_id and queries.has_second_factor(session, person_row.user_id)),
     )
 
 
 @pages.route(f"{_PEOPLE}/ny", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def new_person() -> ViewResponse:
     """Add a person to the register."""
     form = PersonForm()
@@ -82,7 +83,7 @@ def _warn_of_shared_address(person_id: int, email: str) -> None:
 
 
 @pages.route(f"{_PERSON}/andra", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def edit_person(person_id: int) -> ViewResponse:
     """Change what the register says about a person."""
     person_row = queries.get_person(db.session(), person_id)
@@ -99,7 +100,7 @@ def edit_person(person_id: int) -> ViewResponse:
 
 
 @pages.route(f"{_PERSON}/bjud-in", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def invite(person_id: int) -> ViewResponse:
     """Invite a person to log in; without a mail server, show the link once."""
     person_row = queries.get_person(db.session(), person_id)
@@ -117,7 +118,7 @@ def invite(person_id: int) -> ViewResponse:
 
 
 @pages.route(f"{_PEOPLE}/bjud-in", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def invite_all() -> ViewResponse:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     session, day = db.session(), clock.today()
@@ -164,7 +165,7 @@ def forgotten() -> ViewResponse:
 
 
 @pages.route(f"{_PERSON}/stang-inloggningen", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def close_user(person_id: int) -> ViewResponse:
     """Confirm and then close a person's login."""
     person_row = queries.get_person(db.session(), person_id)
@@ -177,7 +178,7 @@ def close_user(person_id: int) -> ViewResponse:
 
 
 @pages.route(f"{_PERSON}/ta-bort", methods=GET_POST)
-@requires(domain.MANAGE_PEOPLE)
+@requires(MANAGE_PEOPLE)
 def remove_person(person_id: int) -> ViewResponse:
     """Confirm and then remove a person who was added by mistake."""
     person_row = queries.get_person(db.session(), person_id)

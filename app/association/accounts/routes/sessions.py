@@ -11,7 +11,7 @@ from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import LAST_SEEN_INTERVAL
+from app.association.accounts.domain.login_limits import LAST_SEEN_INTERVAL
 from app.association.accounts.routes.known_browsers import remember_browser
 from app.association.accounts.services import published_password, sessions
 from app.association.organisation.queries import seats as seat_queries

@@ -5,7 +5,8 @@ import secrets
 import flask
 from flask import jsonify, make_response, render_template, request, url_for
 
-from app.association.accounts import domain, queries
+from app.association.accounts import queries
+from app.association.accounts.domain import login_limits
 from app.association.accounts.domain.outside import AttemptPurpose, ConfirmationNeeded, compute_nonce
 from app.association.accounts.routes import pages
 from app.association.accounts.routes.login_pages import read_kept_fields
@@ -23,7 +24,7 @@ _CREDENTIALS = {"password", "present", "again", "code", "assertion", "eid_choice
 
 def compute_reference(state: str, secret_name: str = BROWSER_SECRET) -> str:
     """Compute an attempt's lookup key, which only the browser that began it can do."""
-    return domain.hash_token(f"{flask.session.get(secret_name)}:{state}")
+    return login_limits.hash_token(f"{flask.session.get(secret_name)}:{state}")
 
 
 def redirect_to_provider(

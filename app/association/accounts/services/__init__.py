@@ -8,7 +8,9 @@ from datetime import timedelta
 from sqlalchemy import delete, exists, select, update
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain, notifications, queries
+from app.association.accounts import notifications, queries
+from app.association.accounts.domain import login_limits
+from app.association.accounts.domain.names import normalize_email, sort_key
 from app.association.accounts.models import EntryLink, Invitation, Person, User
 from app.association.accounts.services import identities, quotas, strong
 from app.association.accounts.services.sessions import (
@@ -64,7 +66,7 @@ def create_person(
 ) -> Person:
     """Add a person to the register; raises DomainError when the family name is empty."""
     _require_family_name(facts)
-    person = Person(**asdict(facts), sort_key=domain.sort_key(facts.family_name, facts.given_name))
+    person = Person(**asdict(facts), sort_key=sort_key(facts.family_name, facts.given_name))
     person.self_registered = self_registered
     session.add(person)
     record_audit(session, actor, person, "create_person", f"lade till {facts.name} i personregistret")
@@ -87,7 +89,7 @@ def edit_person(session: Session, *, actor: Actor, person_id: int, version: int,
     changes = edit_conflicts.save(session, person, asdict(facts), version=version, labels=_LABELS)
     if changes is None:
         return
-    person.sort_key = domain.sort_key(facts.family_name, facts.given_name)
+    person.sort_key = sort_key(facts.family_name, facts.given_name)
     old_email = changes["before"].get("email", "")
     has_new_email = old_email.lower() != facts.email.lower() and "" not in {old_email, facts.email}
     is_sole_holder = has_new_email and not queries.is_email_shared(session, old_email, person_id)
@@ -117,7 +119,7 @@ def _set_login_email(session: Session, actor: Actor | None, user: User, email: s
 
     Raises DomainError if the address is empty or taken.
     """
-    address = domain.normalize_email(email)
+    address = normalize_email(email)
     if not address:
         raise DomainError("accounts.email_missing", field="email")
     with session.no_autoflush:  # a new login has no address yet
@@ -215,21 +217,21 @@ def request_password_reset(session: Session, *, email: str, network: str = "") -
     Raises:
         LimitReached: after many requests from the same network, whatever addresses they named.
     """
-    quotas.spend(session, domain.RESETS_PER_NETWORK, network)
+    quotas.spend(session, login_limits.RESETS_PER_NETWORK, network)
     user = queries.find_user_by_email(session, email)
     if user is None or user.closed_at is not None:
         return
     unused_invitations = queries.list_unused_invitations(session, user.id)
-    if any(clock.now() - pending.created_at < domain.MIN_LINK_INTERVAL for pending in unused_invitations):
+    if any(clock.now() - pending.created_at < login_limits.MIN_LINK_INTERVAL for pending in unused_invitations):
         return
-    if not quotas.try_spend(session, domain.RESETS_PER_LOGIN, user.id):
+    if not quotas.try_spend(session, login_limits.RESETS_PER_LOGIN, user.id):
         return
     providers = queries.list_providers() if user.password_hash is None else ()
     if names := [provider.name for provider in providers if provider.issuer in user.bound_issuers]:
         # A link would let anyone with access to the mailbox bypass the e-ID.
         notifications.queue_no_password(session, user, names)
         return
-    token, invitation = _create_invitation(session, user, domain.NEW_PASSWORD_LIFE)
+    token, invitation = _create_invitation(session, user, login_limits.NEW_PASSWORD_LIFE)
     notifications.queue_password_reset(session, invitation, token)
     sentence = f"skickade {user.person.name} en länk till ett nytt lösenord"
     record_audit(session, None, user.person, "forgot_password", sentence)
@@ -241,13 +243,13 @@ def expire_invitations(session: Session, user: User) -> None:
 
 
 def _create_invitation(
-    session: Session, user: User, lifetime: timedelta = domain.INVITATION_LIFE
+    session: Session, user: User, lifetime: timedelta = login_limits.INVITATION_LIFE
 ) -> tuple[str, Invitation]:
     """Expire the login's earlier invitations, and return a new one with its token."""
     expire_invitations(session, user)
     now = clock.now()
     token, expires_at = secrets.token_urlsafe(32), now + lifetime
-    invitation = Invitation(user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=expires_at)
+    invitation = Invitation(user=user, token_hash=login_limits.hash_token(token), created_at=now, expires_at=expires_at)
     session.add(invitation)
     session.flush()
     return token, invitation

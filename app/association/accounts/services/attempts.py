@@ -9,7 +9,7 @@ from cryptography.fernet import Fernet
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.accounts.domain.outside import ATTEMPT_LIFE, ATTEMPTS_PER_NETWORK, AttemptPurpose
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.services import quotas

@@ -3,8 +3,8 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.domain.demonstration import DIRECTOR, PUBLISHED_APP_SECRET
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import User
 from app.association.accounts.services import published_password, sessions, strong
 from app.association.organisation import queries as organisation

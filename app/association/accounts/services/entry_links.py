@@ -10,7 +10,8 @@ import secrets
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain, queries, services
+from app.association.accounts import queries, services
+from app.association.accounts.domain import login_limits, names
 from app.association.accounts.models import EntryLink, Person
 from app.association.accounts.services import sessions
 from app.kernel.core import clock
@@ -48,11 +49,11 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
     session.add(
         EntryLink(
             person_id=person.id,
-            email=domain.normalize_email(person.email),
-            token_hash=domain.hash_token(token),
+            email=names.normalize_email(person.email),
+            token_hash=login_limits.hash_token(token),
             target=target,
             created_at=now,
-            expires_at=now + domain.INVITATION_LIFE,
+            expires_at=now + login_limits.INVITATION_LIFE,
         )
     )
     link = absolute_url(f"{PATH}/{token}")
@@ -63,14 +64,14 @@ def issue_link_by_address(session: Session, *, email: str, target: str, actor: A
     """Return the URL for an address with a login, a personal link if its sole holder may create one, or else ""."""
     if queries.has_login(session, email):
         return absolute_url(target)
-    owners = session.scalars(select(Person).where(func.lower(Person.email) == domain.normalize_email(email))).all()
+    owners = session.scalars(select(Person).where(func.lower(Person.email) == names.normalize_email(email))).all()
     if len(owners) != 1 or not _may_create_login(session, owners[0]):
         return ""
     return issue_link(session, actor=actor, person_id=owners[0].id, target=target)
 
 
 def find_link(session: Session, token: str) -> EntryLink | None:
-    return session.scalar(select(EntryLink).filter_by(token_hash=domain.hash_token(token)))
+    return session.scalar(select(EntryLink).filter_by(token_hash=login_limits.hash_token(token)))
 
 
 def get_usable_link(session: Session, token: str) -> EntryLink:
@@ -82,7 +83,7 @@ def get_usable_link(session: Session, token: str) -> EntryLink:
     link = find_link(session, token)
     if (
         link is None
-        or link.email != domain.normalize_email(link.person.email)
+        or link.email != names.normalize_email(link.person.email)
         or not _may_create_login(session, link.person)
     ):
         raise DomainError("accounts.invitation_unknown")

@@ -6,7 +6,8 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import notifications, queries
-from app.association.accounts.domain import Purpose, build_otpauth_uri, format_in_groups, normalize_code
+from app.association.accounts.domain.login_limits import Purpose
+from app.association.accounts.domain.second_factors import build_otpauth_uri, format_in_groups, normalize_code
 from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
 from app.association.accounts.services import identities, passkeys, sessions, strong
 from app.kernel.core import clock

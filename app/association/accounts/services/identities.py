@@ -3,7 +3,9 @@
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain, notifications, queries
+from app.association.accounts import notifications, queries
+from app.association.accounts.domain import names
+from app.association.accounts.domain.login_limits import Purpose
 from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider, ProviderKind
 from app.association.accounts.models import EntryLink, Invitation, LoginSession, OutsideIdentity, PendingLogin, User
@@ -35,7 +37,7 @@ def confirm_owner(session: Session, login: queries.OpenSession, *, password: str
     elif not login.is_fresh(clock.now()):
         raise DomainError("outside.stale_login")
     if queries.has_second_factor(session, user.id):
-        strong.verify_second_factor(session, user, code, assertion, purpose=domain.Purpose.MANAGE)
+        strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
 
 
 def add_password(session: Session, *, login: queries.OpenSession, password: str) -> None:
@@ -78,7 +80,7 @@ def bind_identity(
     session.add(binding)
     session.flush()
     actor = sessions.build_actor(user)
-    if provider.is_eid and not domain.matches_certified_name(user.person.name, identity.name):
+    if provider.is_eid and not names.matches_certified_name(user.person.name, identity.name):
         sentence = f"bad om att koppla {provider.name}, med ett annat namn än i personregistret"
         sessions.record_audit(session, actor, user.person, "request_identity", sentence)
         notifications.queue_identity_pending(session, binding)

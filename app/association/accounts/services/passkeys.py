@@ -17,7 +17,8 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import CHALLENGE_LIFE, Purpose, compute_challenge
+from app.association.accounts.domain.login_limits import CHALLENGE_LIFE, Purpose
+from app.association.accounts.domain.second_factors import compute_challenge
 from app.association.accounts.models import Passkey, PasskeyChallenge, User
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import normalize_email
+from app.association.accounts.domain.names import normalize_email
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import PersonFacts, create_person
 from app.association.organisation.queries import seats as seat_queries

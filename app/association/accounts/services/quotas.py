@@ -3,7 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.accounts.models import LoginAttempt
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office

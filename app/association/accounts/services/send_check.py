@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import normalize_email
+from app.association.accounts.domain.names import normalize_email
 from app.association.accounts.queries import LoginState
 from app.kernel.core.settings import has_public_address, settings
 

@@ -7,7 +7,8 @@ from datetime import timedelta
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain, queries
+from app.association.accounts import queries
+from app.association.accounts.domain import login_limits, names, second_factors
 from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
 from app.association.accounts.services import passkeys, strong
@@ -50,7 +51,7 @@ def login(
     password: str,
     address: str,
     user_agent: str,
-    browser: domain.KnownBrowser | None = None,
+    browser: login_limits.KnownBrowser | None = None,
 ) -> SignedInAs | SecondStep:
     """Check the password under failure limits, then open a session or start step two.
 
@@ -64,7 +65,7 @@ def login(
     if strong.is_barred(password):
         raise DomainError("accounts.published_login", field="password")
     user = queries.find_user_by_email(session, email)
-    limits = strong.build_login_limits(domain.normalize_email(email), address, user, browser)
+    limits = strong.build_login_limits(names.normalize_email(email), address, user, browser)
     strong.require_below_failure_limit(session, limits)
     if not strong.verify_password(user, password) or user is None:
         strong.record_failure(session, limits)
@@ -80,18 +81,20 @@ def open_session_or_second_step(
     """After the first factor, open a session or require the second, as the settings say."""
     rule = settings_queries.get_login_factor(session)
     enrolled = queries.has_second_factor(session, user.id)
-    if domain.needs_second_factor(rule, enrolled=enrolled):
+    if second_factors.needs_second_factor(rule, enrolled=enrolled):
         return _create_pending_login(session, user, opened_with)
     seats = seat_queries.get_person_roles(session, user.person_id, clock.today())
     is_office_user = any(role in OFFICE_ROLES for role, _ in seats)
-    limited = domain.must_enrol(rule, enrolled=enrolled, office=is_office_user)
+    limited = second_factors.must_enrol(rule, enrolled=enrolled, office=is_office_user)
     return open_session(session, user, user_agent=user_agent, limited=limited, opened_with=opened_with)
 
 
 def _create_pending_login(session: Session, user: User, opened_with: ProviderKind | None) -> SecondStep:
     token = secrets.token_urlsafe(32)
     session.add(
-        PendingLogin(user=user, token_hash=domain.hash_token(token), created_at=clock.now(), opened_with=opened_with)
+        PendingLogin(
+            user=user, token_hash=login_limits.hash_token(token), created_at=clock.now(), opened_with=opened_with
+        )
     )
     session.flush()
     return SecondStep(token)
@@ -112,7 +115,7 @@ def get_pending_login(session: Session, token: str) -> PendingLogin:
 def begin_second_step(session: Session, *, token: str) -> str:
     """Return the JSON passkey assertion options for a pending login."""
     pending_login = get_pending_login(session, token)
-    return passkeys.begin_assertion(session, pending_login.user_id, domain.Purpose.LOGIN)
+    return passkeys.begin_assertion(session, pending_login.user_id, login_limits.Purpose.LOGIN)
 
 
 def finish_login(session: Session, *, token: str, user_agent: str, code: str = "", assertion: str = "") -> SignedInAs:
@@ -123,7 +126,7 @@ def finish_login(session: Session, *, token: str, user_agent: str, code: str = "
     """
     pending_login = get_pending_login(session, token)
     user = pending_login.user
-    method = strong.verify_second_factor(session, user, code, assertion, purpose=domain.Purpose.LOGIN)
+    method = strong.verify_second_factor(session, user, code, assertion, purpose=login_limits.Purpose.LOGIN)
     pending_login.consumed_at = clock.now()
     strong.clear_failures(session, strong.build_user_limits(user, "second-step"))
     if method == "recovery":
@@ -139,7 +142,7 @@ def open_session(
     token, now = secrets.token_urlsafe(32), clock.now()
     login_session = LoginSession(
         user=user,
-        token_hash=domain.hash_token(token),
+        token_hash=login_limits.hash_token(token),
         created_at=now,
         last_seen_at=now,
         user_agent=user_agent[:_MAX_USER_AGENT_LENGTH],
@@ -147,7 +150,7 @@ def open_session(
         opened_with=opened_with,
     )
     session.add(login_session)
-    sentence = f"loggade in med {domain.describe_device(user_agent)}"
+    sentence = f"loggade in med {login_limits.describe_device(user_agent)}"
     sentence += _OPENED_WITH.get(opened_with, "")
     record_audit(session, build_actor(user), login_session, "login", sentence)
     return SignedInAs(token, user.id)
@@ -168,7 +171,7 @@ def logout(session: Session, *, actor: Actor, token: str) -> None:
 def revoke_session(session: Session, *, actor: Actor, session_id: int) -> None:
     """Close one of the person's own sessions; raises NotFound for anybody else's."""
     login_session = queries.get_login_session(session, actor.user_id, session_id)
-    device = domain.describe_device(login_session.user_agent)
+    device = login_limits.describe_device(login_session.user_agent)
     _revoke(session, actor, login_session.id, f"avslutade sin inloggning med {device}")
 
 
@@ -182,7 +185,7 @@ def revoke_all_sessions(session: Session, user_id: int, *, except_token: str | N
     """Close every session of a user, except the one with ``except_token``."""
     statement = update(LoginSession).where(LoginSession.user_id == user_id, LoginSession.revoked_at.is_(None))
     if except_token:
-        statement = statement.where(LoginSession.token_hash != domain.hash_token(except_token))
+        statement = statement.where(LoginSession.token_hash != login_limits.hash_token(except_token))
     session.execute(statement.values(revoked_at=clock.now()))
 
 
@@ -203,7 +206,7 @@ def mark_seen(session: Session, *, session_id: int) -> None:
     now = clock.now()
     session.execute(
         update(LoginSession)
-        .where(LoginSession.id == session_id, LoginSession.last_seen_at <= now - domain.LAST_SEEN_INTERVAL)
+        .where(LoginSession.id == session_id, LoginSession.last_seen_at <= now - login_limits.LAST_SEEN_INTERVAL)
         .values(last_seen_at=now)
     )
 

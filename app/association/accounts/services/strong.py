@@ -22,7 +22,8 @@ from cryptography.hazmat.primitives.twofactor.totp import TOTP
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain, queries
+from app.association.accounts import queries
+from app.association.accounts.domain import login_limits, passwords, second_factors
 from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
 from app.association.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
 from app.association.accounts.services import allocator, confirmations, passkeys
@@ -52,7 +53,7 @@ def hash_new_password(password: str, person: Person, email: str) -> str:
     if is_barred(password):
         raise DomainError("accounts.password_published", field="password")
     own_words = (person.given_name, person.family_name, email)
-    if weakness := domain.find_password_weakness(password, own_words):
+    if weakness := passwords.find_password_weakness(password, own_words):
         raise DomainError(weakness, field="password")
     return hasher.hash(password)
 
@@ -74,7 +75,7 @@ def rehash_if_needed(user: User, password: str) -> None:
 
 
 def build_login_limits(
-    email: str, address: str, user: User | None, browser: domain.KnownBrowser | None
+    email: str, address: str, user: User | None, browser: login_limits.KnownBrowser | None
 ) -> dict[str, int]:
     """Map each rate-limit key of a login attempt to its allowed number of failures.
 
@@ -82,13 +83,16 @@ def build_login_limits(
     cannot lock it out.
     """
     if user is not None and browser is not None and user.id in browser.users:
-        return {f"browser:{browser.name}:{user.id}": domain.FAILURES_PER_ACCOUNT}
-    return {f"account:{email}": domain.FAILURES_PER_ACCOUNT, f"address:{address}": domain.FAILURES_PER_ADDRESS}
+        return {f"browser:{browser.name}:{user.id}": login_limits.FAILURES_PER_ACCOUNT}
+    return {
+        f"account:{email}": login_limits.FAILURES_PER_ACCOUNT,
+        f"address:{address}": login_limits.FAILURES_PER_ADDRESS,
+    }
 
 
 def build_user_limits(user: User, step: str) -> dict[str, int]:
     """Return the failure limit for a step that follows a correct password or a login."""
-    return {f"{step}:{user.id}": domain.FAILURES_PER_ACCOUNT}
+    return {f"{step}:{user.id}": login_limits.FAILURES_PER_ACCOUNT}
 
 
 def clear_failures(session: Session, limits: Mapping[str, int]) -> None:
@@ -105,11 +109,11 @@ def clear_password_failures(session: Session, user: User) -> None:
 
 def require_below_failure_limit(session: Session, limits: Mapping[str, int]) -> None:
     """Raise if any key has too many failures; the error says when to try again."""
-    since = clock.now() - domain.FAILURE_WINDOW
+    since = clock.now() - login_limits.FAILURE_WINDOW
     for key, limit in limits.items():
         failure_times = queries.list_failure_times(session, key, since=since)
         if len(failure_times) >= limit:
-            until = (failure_times[limit - 1] + domain.FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
+            until = (failure_times[limit - 1] + login_limits.FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
             raise DomainError("accounts.too_many_failures", until=until.strftime("%H.%M"))
 
 
@@ -167,8 +171,8 @@ def generate_secret() -> str:
 def compute_totp_code(secret: str, counter: int) -> str:
     """Return the six digits that an app with the secret shows at a step of half a minute."""
     # Authenticator apps know no other hash; the code's strength does not rest on collisions.
-    totp = TOTP(base64.b32decode(secret), domain.CODE_DIGITS, SHA1(), domain.CODE_STEP)  # noqa: S303
-    return totp.generate(counter * domain.CODE_STEP).decode()
+    totp = TOTP(base64.b32decode(secret), second_factors.CODE_DIGITS, SHA1(), second_factors.CODE_STEP)  # noqa: S303
+    return totp.generate(counter * second_factors.CODE_STEP).decode()
 
 
 def use_app_code(session: Session, totp: Totp, code: str) -> None:
@@ -177,8 +181,8 @@ def use_app_code(session: Session, totp: Totp, code: str) -> None:
     Raises:
         DomainError: on ``code``: ``accounts.wrong_code`` or ``accounts.code_used``.
     """
-    secret, current_step = decrypt_secret(totp.secret), domain.compute_totp_counter(clock.now())
-    steps = range(current_step - domain.CODE_DRIFT, current_step + domain.CODE_DRIFT + 1)
+    secret, current_step = decrypt_secret(totp.secret), second_factors.compute_totp_counter(clock.now())
+    steps = range(current_step - second_factors.CODE_DRIFT, current_step + second_factors.CODE_DRIFT + 1)
     matching_steps = [step for step in steps if compare_digest(compute_totp_code(secret, step), code)]
     if not matching_steps:
         if totp.is_published and settings().is_trial:
@@ -200,12 +204,14 @@ def create_recovery_codes(session: Session, user_id: int) -> list[str]:
     session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
     codes = [
         "".join(secrets.choice(_RECOVERY_ALPHABET) for _ in range(_RECOVERY_LENGTH))
-        for _ in range(domain.RECOVERY_CODES)
+        for _ in range(second_factors.RECOVERY_CODES)
     ]
     now = clock.now()
-    session.add_all(RecoveryCode(user_id=user_id, code_hash=domain.hash_token(code), created_at=now) for code in codes)
+    session.add_all(
+        RecoveryCode(user_id=user_id, code_hash=login_limits.hash_token(code), created_at=now) for code in codes
+    )
     session.flush()
-    return [domain.format_in_groups(code, separator="-") for code in codes]
+    return [second_factors.format_in_groups(code, separator="-") for code in codes]
 
 
 def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
@@ -214,7 +220,7 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
         update(RecoveryCode)
         .where(
             RecoveryCode.user_id == user_id,
-            RecoveryCode.code_hash == domain.hash_token(domain.normalize_code(code)),
+            RecoveryCode.code_hash == login_limits.hash_token(second_factors.normalize_code(code)),
             RecoveryCode.used_at.is_(None),
         )
         .values(used_at=clock.now())
@@ -284,7 +290,7 @@ def confirm_strongly(
     if not queries.has_second_factor(session, actor.user_id):
         raise DomainError("accounts.no_second_factor")
     user = confirm_password(session, actor=actor, password=password)
-    if len(domain.normalize_code(code)) == _RECOVERY_LENGTH and not assertion:
+    if len(second_factors.normalize_code(code)) == _RECOVERY_LENGTH and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
     method = verify_second_factor(session, user, code, assertion, bound_to=bound_to)
     return build_assurance(session, user, f"password_{method}")
@@ -292,20 +298,24 @@ def confirm_strongly(
 
 def build_assurance(session: Session, user: User, method: str) -> str:
     """Return the method's name, followed by others' recent interventions in the login."""
-    return domain.build_assurance(
-        method, _list_recent_interventions(session, user, domain.INTERVENTION_ACTIONS), by_password=method != "eid"
+    return second_factors.build_assurance(
+        method,
+        _list_recent_interventions(session, user, second_factors.INTERVENTION_ACTIONS),
+        by_password=method != "eid",
     )
 
 
 def append_interventions(session: Session, actor: Actor, sentence: str) -> str:
     """Append to an audit log sentence what others recently did to the actor's login."""
     user = queries.get_user(session, actor.user_id)
-    interventions = _list_recent_interventions(session, user, domain.INTERVENTION_OR_INVITE_ACTIONS)
-    return domain.build_assurance(sentence, interventions, by_password=not user.has_only_bindings)
+    interventions = _list_recent_interventions(session, user, second_factors.INTERVENTION_OR_INVITE_ACTIONS)
+    return second_factors.build_assurance(sentence, interventions, by_password=not user.has_only_bindings)
 
 
 def _list_recent_interventions(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:
-    entries = queries.list_interventions(session, user, actions, since=clock.now() - domain.INTERVENTION_NOTICE_PERIOD)
+    entries = queries.list_interventions(
+        session, user, actions, since=clock.now() - second_factors.INTERVENTION_NOTICE_PERIOD
+    )
     return [(entry.action, clock.local_date(entry.at), entry.actor_name) for entry in entries]
 
 
@@ -315,35 +325,35 @@ def verify_second_factor(
     code: str = "",
     assertion: str = "",
     *,
-    purpose: domain.Purpose = domain.Purpose.SIGN,
+    purpose: login_limits.Purpose = login_limits.Purpose.SIGN,
     bound_to: str = "",
 ) -> str:
     """Verify a passkey assertion or a code, record failures, and return the method used.
 
     Returns "passkey", "totp" or "recovery"; the last never when the purpose is to sign.
     """
-    limits = build_user_limits(user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in")
+    limits = build_user_limits(user, "second-step" if purpose is login_limits.Purpose.LOGIN else "signed-in")
     require_below_failure_limit(session, limits)
     try:
         if assertion:
             passkeys.check_assertion(session, user, assertion, purpose=purpose, bound_to=bound_to)
             return "passkey"
-        return _verify_code(session, user, domain.normalize_code(code), purpose)
+        return _verify_code(session, user, second_factors.normalize_code(code), purpose)
     except DomainError as error:
         if error.code in _GUESSES:
             record_failure(session, limits)
         raise
 
 
-def _verify_code(session: Session, user: User, code: str, purpose: domain.Purpose) -> str:
+def _verify_code(session: Session, user: User, code: str, purpose: login_limits.Purpose) -> str:
     """Use up an app code, or a recovery code unless signing; return the method's name."""
     if not code:
         raise DomainError("accounts.code_missing", field="code")
     factors = queries.load_second_factors(session, user.id)
-    if domain.is_app_code(code) and factors.totp is not None and factors.app_ready:
+    if second_factors.is_app_code(code) and factors.totp is not None and factors.app_ready:
         use_app_code(session, factors.totp, code)
         return "totp"
-    if purpose is not domain.Purpose.SIGN and use_recovery_code(session, user.id, code):
+    if purpose is not login_limits.Purpose.SIGN and use_recovery_code(session, user.id, code):
         return "recovery"
     raise DomainError("accounts.wrong_code", field="code")
 

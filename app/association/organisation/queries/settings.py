@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from sqlalchemy import Select, and_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import LoginFactor
+from app.association.accounts.domain.second_factors import LoginFactor
 from app.association.organisation import models
 from app.association.organisation.domain.board_size import (
     NO_FIXED_SIZE,

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from sqlalchemy import Select, exists, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.personal_links.models import ReturnedLink, UncheckedPost
 from app.kernel.core import clock
 

@@ -10,7 +10,7 @@ from typing import Protocol
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.personal_links.domain import LinkShape
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook

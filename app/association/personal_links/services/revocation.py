@@ -15,7 +15,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.personal_links import queries
 from app.association.personal_links.models import ReturnedLink, UncheckedPost
 from app.association.personal_links.queries import link_search

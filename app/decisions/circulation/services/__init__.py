@@ -27,7 +27,7 @@ from app.kernel.mail.templates import Email, queue_rendered, render_email
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries as corrections
-from app.meetings.corrections.domain import format_target
+from app.meetings.corrections.domain.correction import format_target
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.signing import queries as signing

@@ -5,7 +5,6 @@ from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from typing import NamedTuple
 
-from app.finance.books.domain import AccountChart
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of, is_balance_account
 from app.finance.books.domain.lines import (
     ACCUMULATED,
@@ -23,6 +22,7 @@ from app.finance.books.domain.lines import (
     all_lines,
     is_member_line_key,
 )
+from app.finance.books.domain.states import AccountChart
 from app.kernel.text.cleaning import normalize_name
 
 # Account number prefixes by line. The longest matching prefix wins.

@@ -2,10 +2,11 @@
 
 from collections.abc import Mapping, Sequence
 
-from app.finance.books.domain import AccountChart, charts
+from app.finance.books.domain import charts
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection
 from app.finance.books.domain.outcome import LinePlacement
+from app.finance.books.domain.states import AccountChart
 from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 

@@ -10,7 +10,7 @@ from app.finance.budget.models import ContributionYear
 from app.finance.budget.services import contributions
 from app.funding.figures.services import render_workbook
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import GIROS
+from app.funding.payments.domain.requests import GIROS
 from app.kernel.core import clock
 from app.kernel.database import audit_log, db
 from app.kernel.http.authz import require_actor, requires

@@ -22,7 +22,7 @@ from app.finance.budget.domain.plan import YEAR_OFFSETS, ZERO_AMOUNTS, Amounts, 
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear
 from app.finance.ledger.queries import map_committed_by_item
 from app.funding.ledger.domain.activities import Activity, build_project_activity
-from app.funding.payments.domain import require_no_personal_numbers
+from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -6,7 +6,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.accounts.services import quotas
 from app.association.outgoing.services import check_typed_text
 from app.association.register.domain.records import RecordDirection
@@ -19,7 +19,7 @@ from app.finance.budget.services import get_or_open_case_id, lock_budget_year
 from app.funding.applications.services import store_text_file
 from app.funding.figures.domain.exhibits import WholeDocument
 from app.funding.figures.services import store_as_word
-from app.funding.payments.domain import require_no_personal_numbers
+from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, LimitReached

@@ -16,7 +16,7 @@ from app.finance.budget import documents, notifications, queries, services
 from app.finance.budget.domain import contribution_shares
 from app.finance.budget.domain.contribution_shares import Basis, EntryKind, Request
 from app.finance.budget.models import Contribution, ContributionEntry, ContributionYear
-from app.funding.payments.domain import format_giro_account
+from app.funding.payments.domain.requests import format_giro_account
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

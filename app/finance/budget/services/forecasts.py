@@ -12,7 +12,7 @@ from app.finance.ledger.domain import LedgerRow
 from app.finance.ledger.domain.forecast import is_booked_advance
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity
-from app.funding.payments.domain import require_no_personal_numbers
+from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -17,8 +17,8 @@ from app.funding.figures.domain.goals import (
     JudgedGoal,
     describe_goals_reached,
 )
-from app.funding.reports.domain import Period
 from app.funding.reports.domain.participant_counts import Count
+from app.funding.reports.domain.periods import Period
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
-from app.association.accounts.domain import hash_token, normalize_email
+from app.association.accounts.domain.login_limits import hash_token
+from app.association.accounts.domain.names import normalize_email
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
 from app.funding.applications import queries as application_queries

@@ -14,7 +14,7 @@ from app.funding.applications.queries.calls import get_call
 from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying.services import collaborators, drafts
 from app.funding.calls.services import notices
-from app.funding.payments.domain import require_no_personal_numbers
+from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError

@@ -8,8 +8,8 @@ from functools import partial
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from app.association.accounts import domain
 from app.association.accounts import queries as accounts
+from app.association.accounts.domain import login_limits, names
 from app.association.accounts.services import quotas
 from app.association.personal_links.domain import LinkShape
 from app.association.personal_links.services import Holder, LinkKind, replace_token
@@ -60,7 +60,7 @@ def request_sign_up_link(
     since = now - call_domain.SIGN_UP_WINDOW
     if count_sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
         raise LimitReached("application.too_many_sign_ups")
-    email = domain.normalize_email(asker.email)
+    email = names.normalize_email(asker.email)
     if count_sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
         return
     quotas.spend(session, call_domain.SIGN_UPS_PER_NETWORK_A_DAY, asker.address)
@@ -76,7 +76,7 @@ def request_sign_up_link(
         family_name=asker.family_name.strip(),
         email=email,
         address=asker.address,
-        token_hash=domain.hash_token(token) if token else None,
+        token_hash=login_limits.hash_token(token) if token else None,
         created_at=now,
         expires_at=now + call_domain.SIGN_UP_LIFETIME,
     )
@@ -105,7 +105,7 @@ def get_usable_sign_up(session: Session, token: str) -> SignUp:
     Raises:
         DomainError: the link is unknown, has been used, or has expired.
     """
-    sign_up_row = find_sign_up(session, domain.hash_token(token))
+    sign_up_row = find_sign_up(session, login_limits.hash_token(token))
     if sign_up_row is None:
         raise DomainError("application.sign_up_unknown")
     if sign_up_row.consumed_at is not None:

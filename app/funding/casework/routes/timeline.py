@@ -14,12 +14,12 @@ from app.funding.applications.queries import filter_readable_ids
 from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.queries.grants import GrantRow, list_grants
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import PaymentKind
+from app.funding.payments.domain.requests import PaymentKind
 from app.funding.payments.domain.vat import format_with_vat
 from app.funding.payments.queries.plans import find_next_payment_day
 from app.funding.payments.queries.settlements import find_settlement_day
 from app.funding.preparation.queries import list_rounds
-from app.funding.reports.domain import ReportState
+from app.funding.reports.domain.periods import ReportState
 from app.funding.reports.queries.schedules import get_schedule
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor

@@ -10,8 +10,8 @@ from datetime import date
 from fractions import Fraction
 from typing import NamedTuple, Protocol
 
-from app.funding.payments.domain import HIGHEST_VAT_PERCENT, validate_vat
 from app.funding.payments.domain.debt import OpenClaim
+from app.funding.payments.domain.requests import HIGHEST_VAT_PERCENT, validate_vat
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 

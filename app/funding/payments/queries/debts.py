@@ -23,7 +23,7 @@ from app.funding.payments import queries
 from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.debt import Debt, OpenClaim
 from app.funding.payments.models import ClaimYear, Payment, PaymentPart, RepaymentClaim, Settlement, Waiver
-from app.funding.reports.domain import ReportState
+from app.funding.reports.domain.periods import ReportState
 from app.funding.reports.models import DisallowedCost, ProgressReport, ReportVersion
 from app.funding.reports.queries import acceptance
 from app.funding.reports.queries.schedules import get_schedule

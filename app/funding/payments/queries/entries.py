@@ -15,7 +15,7 @@ from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import models
-from app.funding.payments.domain import PaymentKind
+from app.funding.payments.domain.requests import PaymentKind
 from app.funding.payments.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, execute, prepared

@@ -17,7 +17,7 @@ from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
-from app.funding.payments.domain import GIROS, RequestState
+from app.funding.payments.domain.requests import GIROS, RequestState
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.requests import list_requests
 from app.kernel.core import clock

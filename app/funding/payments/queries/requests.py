@@ -16,10 +16,9 @@ from app.documents.files.models import FileVersion
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
-from app.funding.payments import domain
-from app.funding.payments.domain import RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
+from app.funding.payments.domain.requests import OPEN, STANDING, WITH_ASSOCIATION, WITH_OWNER, RequestState
 from app.funding.payments.domain.review import repeats_invoice
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.queries.balances import get_account
@@ -62,9 +61,7 @@ def get_request(session: Session, initiative: Initiative, number: int) -> Paymen
 def find_open_request(session: Session, initiative: Initiative, payee: str = "") -> PaymentRequest | None:
     """Return a payee's request that is being written or dealt with; by default the owner's."""
     payee = payee or initiative.owner
-    by_payee = {
-        request.payee: request for request in list_requests(session, initiative) if request.state in domain.OPEN
-    }
+    by_payee = {request.payee: request for request in list_requests(session, initiative) if request.state in OPEN}
     if payee in by_payee or payee != initiative.owner:
         return by_payee.get(payee)
     # A new owner takes over the former owner's request.
@@ -77,7 +74,7 @@ def map_reserved(session: Session, initiative: Initiative, before: PaymentReques
     With ``before``, only the requests that were sent before that one count. Otherwise two requests that no longer both
     fit, after a cut in the grant, would block each other.
     """
-    waiting = [request for request in list_requests(session, initiative) if request.state in domain.WITH_ASSOCIATION]
+    waiting = [request for request in list_requests(session, initiative) if request.state in WITH_ASSOCIATION]
     waiting.sort(key=lambda request: (request.sent_on, request.number))
     if before in waiting:
         waiting = waiting[: waiting.index(before)]
@@ -170,7 +167,7 @@ def check_invoice(session: Session, request: PaymentRequest) -> list[DomainError
     return [
         DomainError("payment.same_invoice", field="invoice_number", request=other.number)
         for other in list_requests(session, request.initiative)
-        if other is not request and other.state in domain.STANDING and request.has_payee_of(other)
+        if other is not request and other.state in STANDING and request.has_payee_of(other)
         if repeats_invoice(request.invoice_number, other.invoice_number)
     ]
 
@@ -182,7 +179,7 @@ def check_request(session: Session, payment_request: PaymentRequest) -> list[Dom
     if payment_request.state is RequestState.APPROVED:  # the balances already include its own amounts
         return rules.check_payable(balances.without_approved(payment_request.amounts), payment_request.amounts)
     is_former_owners = not payment_request.is_other_party and payment_request.payee != initiative.owner
-    if payment_request.state in domain.WITH_OWNER and is_former_owners:
+    if payment_request.state in WITH_OWNER and is_former_owners:
         return [DomainError("payment.other_owner", owner=initiative.owner)]
     errors = check_amounts(session, initiative, payment_request.amounts, payment_request)
     return errors + check_invoice(session, payment_request)

@@ -14,9 +14,20 @@ from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.approvers.queries import find_confirmers, has_payments, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import has_applicant_role
-from app.funding.payments import domain, queries
-from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
+from app.funding.payments import queries
 from app.funding.payments.domain.debt import Debt
+from app.funding.payments.domain.requests import (
+    APPROVE_REQUEST,
+    HANDLE_MONEY,
+    NEXT_STEP,
+    OPEN,
+    SEE_PAYMENTS,
+    STEP_WORDS,
+    WITH_ASSOCIATION,
+    WITH_OWNER,
+    WRITE_REQUEST,
+    RequestState,
+)
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.notifications import find_due_day, is_held_up
@@ -74,7 +85,7 @@ def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[in
     if not actor.may(APPROVE_REQUEST):
         return
     handles = actor.may(HANDLE_MONEY)
-    states = domain.WITH_ASSOCIATION | {RequestState.APPROVED}
+    states = WITH_ASSOCIATION | {RequestState.APPROVED}
     for payment_request in queries.list_requests_in_states(session, states):
         if task := _build_request_task(session, actor, payment_request):
             yield payment_request.initiative_id, task
@@ -138,7 +149,7 @@ def _iter_debt_tasks(session: Session) -> Iterator[tuple[int, Task]]:
 def _is_fully_settled(session: Session, initiative: Initiative) -> bool:
     """Return whether nothing remains to be requested, paid or repaid."""
     states = {payment_request.state for payment_request in queries.list_requests(session, initiative)}
-    unpaid = RequestState.APPROVED in states or states & domain.OPEN
+    unpaid = RequestState.APPROVED in states or states & OPEN
     return not (
         unpaid or queries.list_outstanding_claims(session, initiative) or queries.get_account(session, initiative).left
     )
@@ -211,7 +222,7 @@ def _build_review_task(session: Session, actor: Actor, payment_request: PaymentR
         is_repeated = errors[0].code == "payment.same_invoice"
         reason = "fakturan är redan rekvirerad" if is_repeated else "beloppet ryms inte längre"
         return Task(f"Skicka tillbaka eller avslå {name}: {reason}", payment_request.place)
-    text = f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
+    text = f"{STEP_WORDS[NEXT_STEP[payment_request.state]]} {name}, {payment_request.amount_words}"
     is_personal = payment_request.state is RequestState.CHECKED
     return Task(text, payment_request.place, find_due_day(payment_request), mine=is_personal)
 
@@ -223,7 +234,7 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
     for claim in queries.list_outstanding_claims(session, initiative):
         text = f"Återbetala {claim.amount_words} för {initiative.name}"
         yield Task(text, url_for("money.show", initiative_id=initiative.id), claim.due_on, mine=True)
-    open_requests = [row for row in queries.list_requests(session, initiative) if row.state in domain.OPEN]
+    open_requests = [row for row in queries.list_requests(session, initiative) if row.state in OPEN]
     if all(row.is_other_party for row in open_requests):
         get_account = queries.get_unreserved_account if open_requests else queries.get_account
         account = get_account(session, initiative)
@@ -233,7 +244,7 @@ def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) ->
             href = url_for("requisitions.write", initiative_id=initiative.id)
             yield Task(f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}", href, mine=True)
     for row in open_requests:
-        if row.state in domain.WITH_OWNER and queries.is_owners_to_send(session, row) and not is_held_up(session, row):
+        if row.state in WITH_OWNER and queries.is_owners_to_send(session, row) and not is_held_up(session, row):
             verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
             yield Task(
                 f"{verb} rekvisition {row.number} för {initiative.name}", row.place, find_due_day(row), mine=True
@@ -267,9 +278,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
     account, payment_requests = (queries.get_account(session, initiative), queries.list_requests(session, initiative))
     can_write = can_write_request(session, actor, initiative)
     conditions = list_conditions_in_effect(session, initiative.application_ids)
-    open_request = next(
-        (each for each in payment_requests if each.state in domain.OPEN and not each.is_other_party), None
-    )
+    open_request = next((each for each in payment_requests if each.state in OPEN and not each.is_other_party), None)
     debt = debts.get_debt(session, initiative)
     why_no_request = _explain_no_request(session, initiative, open_request, debt) if can_write else ""
     return {
@@ -280,9 +289,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
         "awaits_move": bool(debt.unclaimed) and debts.awaits_move_to_later_year(session, initiative),
         "has_outdated_claim": debts.has_outdated_claim(session, initiative),
         "waiting": sum(
-            payment_request.ore
-            for payment_request in payment_requests
-            if payment_request.state in domain.WITH_ASSOCIATION
+            payment_request.ore for payment_request in payment_requests if payment_request.state in WITH_ASSOCIATION
         ),
         "claims": withhold_notes(session, actor, queries.list_outstanding_claims(session, initiative)),
         "may_request": can_write and not why_no_request,
@@ -291,7 +298,7 @@ def build_money_summary(session: Session, initiative: Initiative, actor: Actor) 
         "requests": [
             _build_request_link(payment_request)
             for payment_request in payment_requests
-            if payment_request.sent_on or (can_write and payment_request.state in domain.OPEN)
+            if payment_request.sent_on or (can_write and payment_request.state in OPEN)
         ],
     }
 
@@ -328,7 +335,7 @@ def build_money_overview(session: Session, initiative: Initiative, actor: Actor)
 def build_payments_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel of payments funded by the case's decisions."""
     links = []
-    is_visible = actor.may(domain.SEE_PAYMENTS) and initiatives.find_application_id_for_case(session, case.id)
+    is_visible = actor.may(SEE_PAYMENTS) and initiatives.find_application_id_for_case(session, case.id)
     payments = queries.list_payments_for_case(session, case.id) if is_visible else ()
     citations = map_citations(session, payments) if payments else {}
     for payment in payments:

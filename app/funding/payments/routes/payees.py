@@ -4,7 +4,7 @@ from flask import Blueprint, abort
 
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import forms, queries, routes
-from app.funding.payments.domain import HANDLE_MONEY, WRITE_REQUEST
+from app.funding.payments.domain.requests import HANDLE_MONEY, WRITE_REQUEST
 from app.funding.payments.queries.payees import list_payee_names
 from app.funding.payments.services.payees import record_account_holder
 from app.kernel.database import db

@@ -9,7 +9,7 @@ from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import label_activities
 from app.funding.ledger.queries import read_grants
 from app.funding.payments import documents, forms, queries, routes
-from app.funding.payments.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
+from app.funding.payments.domain.requests import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.funding.payments.domain.years import list_columns
 from app.funding.payments.models import PaymentList, PaymentRequest
 from app.funding.payments.policies import withhold_notes

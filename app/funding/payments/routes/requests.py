@@ -14,10 +14,11 @@ from app.association.register.domain.permissions import READ_REGISTER
 from app.documents.files.domain import DOCX
 from app.funding.applications.queries.doubts import IN_DOUBT, list_doubts
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments import documents, domain, forms, queries, routes
-from app.funding.payments.domain import RequestEvent, RequestState
+from app.funding.payments import documents, forms, queries, routes
+from app.funding.payments.domain import requests as request_rules
 from app.funding.payments.domain.account import Account, Due, Key, compute_ahead_of_plan, spread_over_lines
 from app.funding.payments.domain.debt import Debt
+from app.funding.payments.domain.requests import RequestEvent, RequestState
 from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.policies import withhold_conditions
@@ -85,7 +86,7 @@ _STEPS = {
 def _get_request_or_404(initiative_id: int, number: int, permission: Permission) -> PaymentRequest:
     """Return a request that the user may access; an unsent one is private to its writers."""
     session = db.session()
-    if permission is not domain.ACT_ON_REQUEST:
+    if permission is not request_rules.ACT_ON_REQUEST:
         for payment_request in queries.list_requests(session, initiatives.get_initiative(session, initiative_id)):
             if payment_request.number == number and _is_former_payee(payment_request):
                 return payment_request
@@ -105,10 +106,10 @@ def _is_former_payee(payment_request: PaymentRequest) -> bool:
 def _is_text_withheld(payment_request: PaymentRequest) -> bool:
     """Return whether a confidential request's texts are hidden from the user (rule O3)."""
     session, actor = db.session(), require_actor()
-    awaits_review = payment_request.state in domain.NEXT_STEP or confirmations.needs_reconfirmation(
+    awaits_review = payment_request.state in request_rules.NEXT_STEP or confirmations.needs_reconfirmation(
         session, payment_request
     )
-    is_approver = awaits_review and actor.may(domain.APPROVE_REQUEST)
+    is_approver = awaits_review and actor.may(request_rules.APPROVE_REQUEST)
     is_on_owner_side = routes.can_write_request(session, actor, payment_request.initiative) or _is_former_payee(
         payment_request
     )
@@ -118,18 +119,18 @@ def _is_text_withheld(payment_request: PaymentRequest) -> bool:
 
 
 @pages.route("/rekvirera", methods=GET_POST)
-@requires(domain.WRITE_REQUEST)
+@requires(request_rules.WRITE_REQUEST)
 def write(initiative_id: int) -> ViewResponse:
     """Write a new payment request, prefilled from the agreement, or edit the payee's open one."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.get_permitted_grant(session, actor, initiative_id, domain.WRITE_REQUEST)
+    initiative = initiatives.get_permitted_grant(session, actor, initiative_id, request_rules.WRITE_REQUEST)
     if not routes.can_write_request(session, actor, initiative):
         abort(403)
     typed_name = clean_line(request.args.get("mottagare", ""))[: forms.MAX_NAME_LENGTH]
     payee = queries.load_payee(session, initiative, resolve_payee_name(session, initiative, typed_name))
     is_other_party = payee.name != initiative.owner
     open_request = queries.find_open_request(session, initiative, payee.name)
-    if open_request and open_request.state not in domain.WITH_OWNER and request.method != "POST":
+    if open_request and open_request.state not in request_rules.WITH_OWNER and request.method != "POST":
         flash(format_error(DomainError("payment.one_at_a_time", number=open_request.number)), "info")
         return redirect_to(".show", initiative_id=initiative.id, number=open_request.number)
     account = queries.get_account(session, initiative)
@@ -148,9 +149,9 @@ def write(initiative_id: int) -> ViewResponse:
         proposed = {key: ore for key, ore in proposed.items() if key.year >= owner_from.year}  # not the old owner's
         due = due._replace(ore=sum(proposed.values())) if has_plan else due
     form = _build_request_form(open_request, unreserved, due_by_line, payee, proposed=proposed)
-    form.file.flags.optional = not (is_other_party or actor.may(domain.HANDLE_MONEY))
+    form.file.flags.optional = not (is_other_party or actor.may(request_rules.HANDLE_MONEY))
     entry_form = forms.OfficeEntryForm(prefix="entry", project_code=_get_last_project_code(session, initiative))
-    may_check = actor.may(domain.HANDLE_MONEY) and actor.may(domain.APPROVE_REQUEST)
+    may_check = actor.may(request_rules.HANDLE_MONEY) and actor.may(request_rules.APPROVE_REQUEST)
     if form.validate_on_submit() and form.add_errors_and_check(
         queries.check_amounts(session, initiative, form.amounts, open_request)
     ):
@@ -190,16 +191,19 @@ def write(initiative_id: int) -> ViewResponse:
 
 
 @pages.route("/rekvisitioner/<int:number>/ratta", methods=GET_POST)
-@requires(domain.HANDLE_MONEY)
+@requires(request_rules.HANDLE_MONEY)
 def correct(initiative_id: int, number: int) -> ViewResponse:
     """Correct a request that the office has typed, or say what to do instead."""
     session, actor = db.session(), require_actor()
-    row = _get_request_or_404(initiative_id, number, domain.ACT_ON_REQUEST)
-    if row.state in domain.WITH_ASSOCIATION:
+    row = _get_request_or_404(initiative_id, number, request_rules.ACT_ON_REQUEST)
+    if row.state in request_rules.WITH_ASSOCIATION:
         participants = queries.load_participants(session, row, actor.person_id)
-        refusals = domain.REQUEST_MACHINE.blocking_reasons(row.state, _E.CORRECT, participants)
+        refusals = request_rules.REQUEST_MACHINE.blocking_reasons(row.state, _E.CORRECT, participants)
     else:
-        codes = {domain.RequestState.APPROVED: "payment.approved", domain.RequestState.PAID: "payment.already_paid"}
+        codes = {
+            request_rules.RequestState.APPROVED: "payment.approved",
+            request_rules.RequestState.PAID: "payment.already_paid",
+        }
         refusals = [codes.get(row.state, "payment.changed")]
     if refusals:
         flash(format_error(DomainError(refusals[0])), "info")
@@ -306,17 +310,17 @@ def _build_request_form(
 
 
 @pages.get("/rekvisitioner/<int:number>")
-@requires(domain.READ_MONEY)
+@requires(request_rules.READ_MONEY)
 def show(initiative_id: int, number: int) -> ViewResponse:
     """Show a payment request, with the steps that the user can take."""
-    return _render_request_page(_get_request_or_404(initiative_id, number, domain.READ_MONEY))
+    return _render_request_page(_get_request_or_404(initiative_id, number, request_rules.READ_MONEY))
 
 
 @pages.post("/rekvisitioner/<int:number>")
-@requires(domain.ACT_ON_REQUEST)
+@requires(request_rules.ACT_ON_REQUEST)
 def step(initiative_id: int, number: int) -> ViewResponse:
     """Apply the step that the pressed button names to a payment request."""
-    payment_request = _get_request_or_404(initiative_id, number, domain.ACT_ON_REQUEST)
+    payment_request = _get_request_or_404(initiative_id, number, request_rules.ACT_ON_REQUEST)
     event = next((candidate for candidate in _STEPS if candidate == request.form.get("do")), None)
     if event is None or event not in _list_permitted_events(payment_request):
         abort(403)
@@ -335,9 +339,9 @@ def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]
     events: set[RequestEvent] = set()
     if routes.can_write_request(session, actor, payment_request.initiative):
         events |= {_E.SEND, _E.WITHDRAW}
-    if actor.may(domain.APPROVE_REQUEST):
+    if actor.may(request_rules.APPROVE_REQUEST):
         events |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP, _E.RECONFIRM}
-    if actor.may(domain.HANDLE_MONEY):
+    if actor.may(request_rules.HANDLE_MONEY):
         events |= {_E.PAY, _E.UNPAY, _E.REDATE}
     return events
 
@@ -347,19 +351,19 @@ def _render_request_page(
 ) -> ViewResponse:
     session, actor, initiative = db.session(), require_actor(), payment_request.initiative
     submitted_forms = submitted_forms or {}
-    is_open, account = (payment_request.state in domain.OPEN, queries.get_account(session, initiative))
+    is_open, account = (payment_request.state in request_rules.OPEN, queries.get_account(session, initiative))
     is_unpaid = is_open or payment_request.state is RequestState.APPROVED
     errors = queries.check_request(session, payment_request) if is_unpaid else []
     holds = queries.list_holds(session, initiative) if is_open else []
     participants = queries.load_participants(session, payment_request, actor.person_id)
     reasons = {
-        event: domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, event, participants)
+        event: request_rules.REQUEST_MACHINE.blocking_reasons(payment_request.state, event, participants)
         for event in _list_permitted_events(payment_request).intersection(
-            domain.REQUEST_MACHINE.allowed_events(payment_request.state)
+            request_rules.REQUEST_MACHINE.allowed_events(payment_request.state)
         )
     }
     if (
-        payment_request.state in domain.WITH_OWNER
+        payment_request.state in request_rules.WITH_OWNER
         and not payment_request.files
         and (payment_request.is_other_party or actor.person_id not in participants.owner_side)
     ):
@@ -378,13 +382,13 @@ def _render_request_page(
         for event, step_spec in _STEPS.items()
         if reasons.get(event) == [] and not blockers_by_event.get(event)
     ]
-    can_read_money = actor.may(domain.READ_MONEY, initiatives.load_access(session, initiative))
+    can_read_money = actor.may(request_rules.READ_MONEY, initiatives.load_access(session, initiative))
     conditions = _list_conditions(session, payment_request) if can_read_money else []
     for _, _, step_form in offered:
         if isinstance(step_form, forms.AccountForm):
             step_form.show_conditions(confirmations.compute_conditions_version(conditions))
     grants = documents.list_paying_decisions(session, payment_request)
-    is_reviewing = payment_request.state in domain.NEXT_STEP and _E.RETURN in reasons
+    is_reviewing = payment_request.state in request_rules.NEXT_STEP and _E.RETURN in reasons
     new_giro = is_reviewing and requests.must_confirm_account(session, actor, payment_request)
     return next(iter(submitted_forms.values()), forms.StepForm(formdata=None)).render(
         "funding/payments/request.html",
@@ -406,7 +410,7 @@ def _render_request_page(
         cautions=list_approver_warnings(session, actor, payment_request, account) if is_reviewing else [],
         why_not=list(dict.fromkeys(format_error(DomainError(codes[0])) for codes in reasons.values() if codes)),
         in_turn=queries.list_next_approvers(session, payment_request)
-        if payment_request.state in domain.NEXT_STEP or needs_reconfirmation
+        if payment_request.state in request_rules.NEXT_STEP or needs_reconfirmation
         else [],
         reserved=sum(queries.map_reserved(session, initiative, payment_request).values()) if is_open else 0,
         needs_reconfirmation=needs_reconfirmation,
@@ -415,7 +419,7 @@ def _render_request_page(
         asks_early_reason=is_reviewing and confirmations.needs_early_reason(payment_request),
         grants=grants,
         places=routes.map_places(grants),
-        reads_files=actor.may(domain.READ_EVIDENCE, initiatives.load_access(session, initiative))
+        reads_files=actor.may(request_rules.READ_EVIDENCE, initiatives.load_access(session, initiative))
         or _is_former_payee(payment_request),
         inside=can_read_money,
         balance=read_balance(session, initiative) if can_read_money and is_unpaid else None,
@@ -426,7 +430,7 @@ def _render_request_page(
 
 def _list_conditions(session: Session, payment_request: PaymentRequest) -> list[DecidedConditions]:
     """List the conditions in effect while a request can be paid, and afterwards those that its approver confirmed."""
-    if payment_request.state in {*domain.OPEN, RequestState.APPROVED}:
+    if payment_request.state in {*request_rules.OPEN, RequestState.APPROVED}:
         return list_conditions_in_effect(session, payment_request.initiative.application_ids)
     return list_conditions_of(
         session, payment_request.reconfirmed_conditions or payment_request.approved_conditions or ()
@@ -452,7 +456,7 @@ def _build_error_links(initiative_id: int, errors: list[DomainError]) -> list[di
 
 
 def _build_remedy_url(initiative_id: int, error: DomainError) -> str:
-    if error.code == "payment.earlier_unknown" and require_actor().may(domain.HANDLE_MONEY):
+    if error.code == "payment.earlier_unknown" and require_actor().may(request_rules.HANDLE_MONEY):
         return url_for("money.earlier", initiative_id=initiative_id)
     number = error.details.get("number")
     return url_for("reports.report", initiative_id=initiative_id, number=number) if number else ""
@@ -462,7 +466,7 @@ def _build_step_rows(payment_request: PaymentRequest) -> list[dict[str, str]]:
     if payment_request.state in {RequestState.REFUSED, RequestState.WITHDRAWN}:
         return []
     days = {
-        "Skicka in": None if payment_request.state in domain.WITH_OWNER else payment_request.sent_on,
+        "Skicka in": None if payment_request.state in request_rules.WITH_OWNER else payment_request.sent_on,
         "Granskning": payment_request.checked_on,
         "Attest": payment_request.approved_on,
         "Utbetalning": payment_request.payment.paid_on if payment_request.payment else None,
@@ -472,10 +476,10 @@ def _build_step_rows(payment_request: PaymentRequest) -> list[dict[str, str]]:
 
 
 @pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
-@requires(domain.READ_MONEY)
+@requires(request_rules.READ_MONEY)
 def word(initiative_id: int, number: int) -> ViewResponse:
     """Download a payment request in Word."""
-    payment_request = _get_request_or_404(initiative_id, number, domain.READ_MONEY)
+    payment_request = _get_request_or_404(initiative_id, number, request_rules.READ_MONEY)
     if _is_text_withheld(payment_request):
         abort(403)
     name, content = requests.render_request_document(db.session(), payment_request)
@@ -483,10 +487,10 @@ def word(initiative_id: int, number: int) -> ViewResponse:
 
 
 @pages.get("/rekvisitioner/<int:number>/underlag/<int:file_id>")
-@requires(domain.READ_EVIDENCE)
+@requires(request_rules.READ_EVIDENCE)
 def evidence(initiative_id: int, number: int, file_id: int) -> ViewResponse:
     """Download one of a payment request's supporting files."""
-    payment_request = _get_request_or_404(initiative_id, number, domain.READ_EVIDENCE)
+    payment_request = _get_request_or_404(initiative_id, number, request_rules.READ_EVIDENCE)
     if _is_text_withheld(payment_request):
         abort(403)
     matches = (attachment.file_version for attachment in payment_request.files if attachment.id == file_id)
@@ -612,7 +616,7 @@ def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -
     for other in queries.list_requests(session, payment_request.initiative):
         shared_files = file_hashes & {attachment.file_version.sha256 for attachment in other.files}
         is_identical = (other.amounts, other.purpose) == (payment_request.amounts, payment_request.purpose)
-        if other is payment_request or other.state not in domain.STANDING:
+        if other is payment_request or other.state not in request_rules.STANDING:
             continue
         if shared_files or (is_identical and payment_request.has_payee_of(other)):
             duplicate_kind = "underlag" if shared_files else "belopp och text"

@@ -15,8 +15,9 @@ from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files.services import Source
 from app.funding.applications.services import store_text_file
-from app.funding.payments import domain, queries
+from app.funding.payments import queries
 from app.funding.payments.domain.account import GrantedPart
+from app.funding.payments.domain.requests import REQUEST_MACHINE, PaymentKind, RequestEvent
 from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
 from app.funding.payments.queries.entries import sum_paid_through
 from app.kernel.core import clock
@@ -66,11 +67,11 @@ def keeping_returns_backed(session: Session, initiative: Initiative) -> Iterator
 
 
 def advance_request(
-    session: Session, actor: Actor, payment_request: PaymentRequest, event: domain.RequestEvent, log_text: str
+    session: Session, actor: Actor, payment_request: PaymentRequest, event: RequestEvent, log_text: str
 ) -> None:
     """Apply an event to a payment request's state machine, and log it."""
     participants = queries.load_participants(session, payment_request, actor.person_id)
-    audit_log.Transitioner(domain.REQUEST_MACHINE)(session, actor, payment_request, event, log_text, participants)
+    audit_log.Transitioner(REQUEST_MACHINE)(session, actor, payment_request, event, log_text, participants)
 
 
 def record_account_change(
@@ -87,7 +88,7 @@ def add_payment(
     session: Session,
     actor: Actor,
     initiative: Initiative,
-    kind: domain.PaymentKind,
+    kind: PaymentKind,
     parts: Iterable[GrantedPart],
     **columns: Any,
 ) -> Payment:

@@ -16,16 +16,16 @@ from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
-from app.funding.payments.domain import (
+from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.account import Account, Key
+from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment, validate_repaid_lines
+from app.funding.payments.domain.requests import (
     DEFINITE_ENTRY_WORDS,
     WITH_ASSOCIATION,
     PaymentKind,
     format_giro_account,
     validate_vat,
 )
-from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.account import Account, Key
-from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment, validate_repaid_lines
 from app.funding.payments.domain.vat import format_with_vat, validate_returned_vat
 from app.funding.payments.models import (
     ClaimYear,

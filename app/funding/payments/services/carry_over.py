@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements.queries.carry_overs import list_carry_overs, map_carrying_years
 from app.funding.payments import queries, services
-from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain import carry_over as rules
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import PaymentKind
 from app.funding.payments.models import CarryOver
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.reports.queries.acceptance import load_reported_costs

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from app.funding.payments import domain
+from app.funding.payments.domain import requests
 from app.funding.payments.domain.review import Review, describe_early_money
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import advance_request, lock_request
@@ -44,7 +44,7 @@ def get_confirmed_ids(row: PaymentRequest) -> list[int]:
 
 def needs_reconfirmation(session: Session, row: PaymentRequest) -> bool:
     """Return whether an approved request has a condition that no approver has confirmed. A removed one is ignored."""
-    if row.state is not domain.RequestState.APPROVED:
+    if row.state is not requests.RequestState.APPROVED:
         return False
     in_effect = list_conditions_in_effect(session, row.initiative.application_ids)
     confirmed = {text for decided in list_conditions_of(session, get_confirmed_ids(row)) for text in decided.texts}
@@ -55,7 +55,7 @@ def reconfirm_conditions(session: Session, *, actor: Actor, row: PaymentRequest,
     """Confirm that today's conditions allow an approved payment. Its approval and document stay as they are."""
     lock_request(session, row, version)
     decision_ids = _confirm_conditions(session, row, review)
-    advance_request(session, actor, row, domain.RequestEvent.RECONFIRM, "bekräftade beslutets villkor på nytt")
+    advance_request(session, actor, row, requests.RequestEvent.RECONFIRM, "bekräftade beslutets villkor på nytt")
     row.reconfirmed_conditions = decision_ids
 
 
@@ -88,7 +88,7 @@ def accept_review(session: Session, row: PaymentRequest, review: Review | None) 
         if not reason:
             early = describe_early_money(row.amounts, clock.today().year)
             raise DomainError("payment.early", field="early_reason", early=early)
-        domain.require_no_personal_numbers(early_reason=reason)
+        requests.require_no_personal_numbers(early_reason=reason)
         row.early_reason = reason
     return decision_ids
 

@@ -12,9 +12,9 @@ from sqlalchemy.orm import Session
 from app.association.outgoing.services import check_typed_text
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries, services
-from app.funding.payments.domain import PaymentKind
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key
+from app.funding.payments.domain.requests import PaymentKind
 from app.funding.payments.models import Payment
 from app.funding.payments.services import adjustments
 from app.funding.payments.services.waivers import lower_groundless_waivers

@@ -21,8 +21,9 @@ from app.documents.kinds.reports import REKVISITION
 from app.documents.word import marks
 from app.funding.applications.queries.doubts import list_doubt_errors
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments import documents, domain, notifications, queries
-from app.funding.payments.domain import PaymentKind, RequestContent, RequestEvent, RequestState, account
+from app.funding.payments import documents, notifications, queries
+from app.funding.payments.domain import account, requests
+from app.funding.payments.domain.requests import PaymentKind, RequestContent, RequestEvent, RequestState
 from app.funding.payments.domain.review import Review
 from app.funding.payments.models import (
     Payment,
@@ -73,10 +74,10 @@ def save_request(
         DomainError: on an amount, the account, a text or a file; while another is dealt with.
     """
     queries.lock_initiative(session, initiative)
-    domain.require_no_personal_numbers(payee=content_entered.payee)
+    requests.require_no_personal_numbers(payee=content_entered.payee)
     payee = resolve_payee_name(session, initiative, content_entered.payee)
     payment_request = queries.find_open_request(session, initiative, payee)
-    if payment_request and payment_request.state not in domain.WITH_OWNER:
+    if payment_request and payment_request.state not in requests.WITH_OWNER:
         raise DomainError("payment.one_at_a_time", number=payment_request.number)
     if version != (payment_request.version_id if payment_request else 0):
         raise DomainError("payment.changed")
@@ -97,13 +98,13 @@ def _write_content(
 ) -> None:
     """Validate and store what a request says, with the actor as one of its writers."""
     raise_first(queries.check_amounts(session, initiative, content.amounts, payment_request))
-    domain.validate_vat(content.vat_ore, sum(content.amounts.values()))
+    requests.validate_vat(content.vat_ore, sum(content.amounts.values()))
     texts = {name: getattr(content, name) for name in ("purpose", "reference", "signatory", "invoice_number")}
-    domain.require_no_personal_numbers(**texts)
+    requests.require_no_personal_numbers(**texts)
     payee = queries.load_payee(session, initiative, resolve_payee_name(session, initiative, content.payee))
     values = texts | {
         "vat_ore": content.vat_ore,
-        "giro": domain.format_giro_account(content.giro_kind, content.giro),
+        "giro": requests.format_giro_account(content.giro_kind, content.giro),
         "payee": payee.name,
         "is_other_party": payee.name != initiative.owner,
         "organisation_number": content.organisation_number or payee.organisation_number,
@@ -149,7 +150,7 @@ def correct_request(
     The owner gets a new receipt only for another payee or account, so that a false one is still noticed.
     """
     lock_request(session, row, version)
-    domain.require_no_personal_numbers(payee=content_entered.payee)
+    requests.require_no_personal_numbers(payee=content_entered.payee)
     payee = resolve_payee_name(session, row.initiative, content_entered.payee)
     other = queries.find_open_request(session, row.initiative, payee)
     if other and other is not row:
@@ -206,7 +207,7 @@ def _attach_evidence(
 ) -> None:
     """Validate and attach a supporting file, unless the same content is attached."""
     media_type = files.validate_upload(name, content)
-    domain.require_no_personal_numbers(file=name)
+    requests.require_no_personal_numbers(file=name)
     if hashlib.sha256(content).hexdigest() not in {file.file_version.sha256 for file in payment_request.files}:
         stored_file = files.store_applicant_upload(
             session,
@@ -304,10 +305,10 @@ def render_request_document(session: Session, payment_request: PaymentRequest) -
 
     One that is paid, or will not be, says so; the register keeps it as it was.
     """
-    if payment_request.file_version and payment_request.state in {*domain.WITH_ASSOCIATION, RequestState.APPROVED}:
+    if payment_request.file_version and payment_request.state in {*requests.WITH_ASSOCIATION, RequestState.APPROVED}:
         return payment_request.file_version.filename, files.read_content(payment_request.file_version)
     filename = _build_filename(payment_request)
-    if payment_request.file_version and payment_request.state not in domain.WITH_OWNER:
+    if payment_request.file_version and payment_request.state not in requests.WITH_OWNER:
         context = documents.build_closed_request_context(payment_request)
         mark = marks.mark_printout(clock.now())
         return filename, files.render_document(session, REKVISITION, context, mark=mark).content

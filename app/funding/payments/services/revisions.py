@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.funding.agreements import services as agreement_services
-from app.funding.payments import domain, notifications, queries, services
-from app.funding.payments.domain import RequestEvent, RequestState
+from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.claim_years import revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.debt import OpenClaim
+from app.funding.payments.domain.requests import REQUEST_MACHINE, TIME_TO_REPAY, RequestEvent, RequestState
 from app.funding.payments.domain.vat import Transfer, carry_over_vat, compute_added_vat, compute_vat_rates, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim
 from app.funding.payments.queries.debts import list_open_claims
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from app.funding.applications.domain.grant_changes import Line
     from app.funding.initiatives.models import Initiative
 
-_transition = audit_log.Transitioner(domain.REQUEST_MACHINE)
+_transition = audit_log.Transitioner(REQUEST_MACHINE)
 
 
 def cut_agreement(
@@ -157,7 +157,7 @@ def _update_claim(
             giro=queries.get_association_giro(session),
             note=f"{reason} Momsen är beräknad i proportion till det utbetalda." if added_vat else reason,
             made_on=today,
-            due_on=today + domain.TIME_TO_REPAY,
+            due_on=today + TIME_TO_REPAY,
             years=[
                 ClaimYear(
                     year=year,

@@ -17,8 +17,8 @@ from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.carry_over import share_unused
-from app.funding.reports.domain import Period
 from app.funding.reports.domain.acceptance import ReportedCosts
+from app.funding.reports.domain.periods import Period
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
 from app.kernel.text.rich.stored_text import read_value

@@ -14,7 +14,7 @@ from app.funding.applications.models import Collaborator
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeAccess
 from app.funding.initiatives.models import Initiative
-from app.funding.reports import domain
+from app.funding.reports.domain.periods import READ_EARLIER_VERSIONS, WRITE_REPORT
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries.schedules import Schedule
 from app.kernel.core.actor import Actor
@@ -34,7 +34,7 @@ def load_writer_access(session: Session, initiative: Initiative) -> InitiativeAc
 
 
 def can_write(session: Session, actor: Actor, initiative: Initiative) -> bool:
-    return actor.may(domain.WRITE_REPORT, load_writer_access(session, initiative))
+    return actor.may(WRITE_REPORT, load_writer_access(session, initiative))
 
 
 def list_initiative_recipients(session: Session, initiative: Initiative) -> list[tuple[str, str]]:
@@ -82,7 +82,7 @@ def list_readable_versions(session: Session, actor: Actor, schedule: Schedule, n
     is_secret = not actor.may(READ_REGISTER) and is_confidential(session, initiative, versions)
     if is_secret and not can_write(session, actor, initiative):
         return []
-    if len(versions) > 1 and not actor.may(domain.READ_EARLIER_VERSIONS, initiatives.load_access(session, initiative)):
+    if len(versions) > 1 and not actor.may(READ_EARLIER_VERSIONS, initiatives.load_access(session, initiative)):
         return versions[-1:]
     return versions
 

@@ -11,7 +11,7 @@ from app.funding.figures import queries as figures
 from app.funding.figures.domain import FigureCount, Measure, sum_figures
 from app.funding.figures.domain.goals import JudgedGoal, describe_counted_time, recompute_goal
 from app.funding.initiatives.models import Initiative
-from app.funding.reports.domain import Period, ReportState
+from app.funding.reports.domain.periods import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries.access import is_confidential

@@ -16,8 +16,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.initiatives.queries.grants import list_report_days
-from app.funding.reports import domain
-from app.funding.reports.domain import Period, ReportState
+from app.funding.reports.domain.periods import Period, ReportState, compute_periods, plan_own_reports
 from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
@@ -111,8 +110,8 @@ def _build_schedule(initiative: Initiative, rows: dict[int, ProgressReport], day
     if initiative.first_report_year:
         starts_on = max(starts_on, date(initiative.first_report_year, 1, 1))
         is_individual = initiative.direction is InitiativeDirection.INDIVIDUAL
-        days = domain.plan_own_reports(starts_on, initiative.ends_on, individual=is_individual)
-    periods = domain.compute_periods(
+        days = plan_own_reports(starts_on, initiative.ends_on, individual=is_individual)
+    periods = compute_periods(
         [row.period for row in rows.values() if row.state is not ReportState.DRAFT],
         days,
         starts_on=starts_on,

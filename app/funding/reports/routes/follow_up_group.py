@@ -8,7 +8,7 @@ from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import HANDLE_INITIATIVE
 from app.funding.initiatives.services import set_following_group
 from app.funding.reports.documents import omit_participant_counts
-from app.funding.reports.domain import FOLLOW_REPORTS
+from app.funding.reports.domain.periods import FOLLOW_REPORTS
 from app.funding.reports.forms import FollowingForm
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import access, schedules

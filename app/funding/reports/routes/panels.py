@@ -13,7 +13,8 @@ from app.association.register.domain.permissions import READ_REGISTER
 from app.funding.figures.domain.display import format_count
 from app.funding.initiatives import queries as initiatives
 from app.funding.reports import documents, notifications
-from app.funding.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
+from app.funding.reports.domain import results
+from app.funding.reports.domain.periods import HANDLE_REPORTS, WRITE_REPORT, ReportState
 from app.funding.reports.queries import access
 from app.funding.reports.queries.results import InitiativeResults, compute_initiative_results, compute_public_results
 from app.funding.reports.queries.schedules import (

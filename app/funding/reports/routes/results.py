@@ -16,7 +16,7 @@ from app.documents.word import marks
 from app.funding.figures import queries as figures
 from app.funding.ledger.queries import read_year
 from app.funding.reports import documents
-from app.funding.reports.domain import HANDLE_REPORTS, SEE_ALL, ReportState
+from app.funding.reports.domain.periods import HANDLE_REPORTS, SEE_ALL, ReportState
 from app.funding.reports.notifications import list_awaited
 from app.funding.reports.queries import results
 from app.funding.reports.queries.schedules import list_schedules, list_schedules_since, load_reporting_years

@@ -21,9 +21,10 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.payments.queries import debts
 from app.funding.payments.services import waivers
 from app.funding.payments.services.carry_over import carry_unused_money
-from app.funding.reports import documents, domain, notifications
-from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
+from app.funding.reports import documents, notifications
+from app.funding.reports.domain import periods
 from app.funding.reports.domain.acceptance import Line, Refusal
+from app.funding.reports.domain.periods import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
 from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries import schedules
@@ -319,7 +320,7 @@ def fit_final_deadline(session: Session, initiative: Initiative) -> date | None:
             if row.final and row.state is ReportState.DRAFT and row.number != final.number:
                 row.extended_to = None
         return final.deadline
-    deadline = max(final.deadline, clock.today() + domain.LEAST_TIME_AFTER_END)
+    deadline = max(final.deadline, clock.today() + periods.LEAST_TIME_AFTER_END)
     if deadline > final.deadline:
         _get_or_create_row(session, schedule, final.number).extended_to = deadline
         session.flush()
@@ -336,7 +337,7 @@ def extend_deadline(
     if initiative.is_own:
         raise NotFound
     schedule = schedules.get_schedule(session, initiative)
-    day = domain.validate_extension(schedule.period(number), day, clock.today())
+    day = periods.validate_extension(schedule.period(number), day, clock.today())
     _require_reason(reason)
     check_typed_text(session, initiative, reason=reason)
     row = _get_or_create_row(session, schedule, number)
@@ -364,7 +365,7 @@ def request_waived_report(session: Session, *, actor: Actor, initiative: Initiat
 
 def mark_past_reports_imported(session: Session, initiative: Initiative) -> None:
     """Mark an imported initiative's past reports as made elsewhere, so none is late."""
-    past_period = domain.merge_past_periods(schedules.get_schedule(session, initiative).periods, clock.today())
+    past_period = periods.merge_past_periods(schedules.get_schedule(session, initiative).periods, clock.today())
     if past_period:
         columns = {name: value for name, value in asdict(past_period).items() if name != "is_superseded"}
         session.add(ProgressReport(initiative_id=initiative.id, answers={}, **columns))

@@ -25,7 +25,7 @@ from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payment_queries
-from app.funding.payments.domain import WITH_ASSOCIATION, RequestState
+from app.funding.payments.domain.requests import WITH_ASSOCIATION, RequestState
 from app.funding.payments.queries import debts
 from app.funding.payments.services import revisions
 from app.funding.payments.services.waivers import lower_groundless_waivers

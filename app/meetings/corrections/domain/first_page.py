@@ -12,11 +12,11 @@ from typing import Any, Self
 
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain.attendance.arrivals import is_attending
+from app.meetings.minutes.domain.attendance.attendance_lists import RosterLine, build_roster
 from app.meetings.minutes.domain.attendance.presence import NO_CLAIM, Attendee, Change
-from app.meetings.minutes.domain.attendance.roster_text import RosterLine, build_roster
-from app.meetings.minutes.domain.decision.outcomes import format_sitting_hours
 from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
 from app.meetings.minutes.domain.facts import MinutesFacts
+from app.meetings.minutes.domain.lifecycle.breaks import format_sitting_hours
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
 
 _MOVEMENTS = {ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT}

@@ -19,13 +19,13 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import db
 from app.meetings.corrections import queries
 from app.meetings.corrections.documents import build_correction_context, build_correction_properties
-from app.meetings.corrections.domain import (
+from app.meetings.corrections.domain import first_page
+from app.meetings.corrections.domain.correction import (
     APPROVED,
     FIRST_PAGE,
     ON_PAPER,
     CorrectionRequest,
     build_ruling_correction,
-    first_page,
     hash_wording,
     list_changed_parts,
     list_quoted_votes,

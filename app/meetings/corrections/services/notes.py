@@ -9,7 +9,7 @@ from app.association.organisation.domain.charter import Charter
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.database import secrecy
 from app.meetings.corrections import queries
-from app.meetings.corrections.domain import (
+from app.meetings.corrections.domain.correction import (
     FIRST_PAGE,
     FIRST_PAGE_LABEL,
     CorrectionRequest,

@@ -21,7 +21,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.corrections import queries
 from app.meetings.corrections.documents import correction_filename
-from app.meetings.corrections.domain import format_correction_title
+from app.meetings.corrections.domain.correction import format_correction_title
 from app.meetings.corrections.models import Correction
 from app.meetings.corrections.services.drafts import PreparedCorrection, SignedPaper
 

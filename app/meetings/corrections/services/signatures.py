@@ -27,7 +27,7 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
 from app.meetings.corrections import notifications, queries
 from app.meetings.corrections.documents import format_signers
-from app.meetings.corrections.domain import CorrectionRequest, describe_awaited, format_target, hash_wording
+from app.meetings.corrections.domain.correction import CorrectionRequest, describe_awaited, format_target, hash_wording
 from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
 from app.meetings.corrections.services.drafts import (
     PreparedCorrection,

@@ -11,7 +11,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
-from app.meetings.corrections.domain import CORRECTOR_WORDS, FIRST_PAGE, FIRST_PAGE_LABEL, STAND_IN_WORDS
+from app.meetings.corrections.domain.correction import CORRECTOR_WORDS, FIRST_PAGE, FIRST_PAGE_LABEL, STAND_IN_WORDS
 from app.meetings.corrections.models import CorrectionProposal, CorrectionSignature
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.attendance.presence import is_recused_in_any_part

@@ -42,9 +42,10 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.meetings.minutes.domain.voting import ballots, deliberation_text, question_wording, reservations, vote_count
+from app.meetings.minutes.domain.voting import ballot_results, majorities, question_wording, reservations
 from app.meetings.minutes.domain.voting.motions import MOTION_WORDS, TAKES_SIDES, list_possible_movers, motion_sentence
 from app.meetings.minutes.domain.voting.question_results import list_answers, list_pending, name_question
+from app.meetings.minutes.domain.voting.statements import STATEMENT_WORDS
 from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
 from app.meetings.minutes.services.decision.rulings import FIELD_PREFIX, find_matter
@@ -314,10 +315,7 @@ class StatementForm(ActForm):
 
     text_owner = "statement"
     kind = EnumRadioField(
-        "Typ av anteckning",
-        deliberation_text.STATEMENT_WORDS,
-        "Välj typ av anteckning.",
-        default=terms.StatementKind.PARTICULAR,
+        "Typ av anteckning", STATEMENT_WORDS, "Välj typ av anteckning.", default=terms.StatementKind.PARTICULAR
     )
     person = SelectField("Av", [Optional()], coerce=forms.coerce_id)
     text = LongTextField(
@@ -405,7 +403,7 @@ class VoteForm(PlainForm):
 
     person = WholeNumberField("Person", widget=HiddenInput())
     choice = VoteField(
-        "Röst", [Optional()], choices={sent: ballots.CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()}
+        "Röst", [Optional()], choices={sent: ballot_results.CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()}
     )
 
 
@@ -445,7 +443,7 @@ class BallotForm(ActForm):
     no_means = TextField("Nej-röst innebär", limit=500)
     majority = SelectField(
         "Majoritet",
-        choices={str(majority_kind): words for majority_kind, words in ballots.MAJORITY_WORDS.items()},
+        choices={str(majority_kind): words for majority_kind, words in ballot_results.MAJORITY_WORDS.items()},
         coerce=terms.Majority,
         default=terms.Majority.SIMPLE,
     )
@@ -456,7 +454,7 @@ class BallotForm(ActForm):
     candidates = FieldList(FormField(CandidateRow), "Kandidater", max_entries=_MAX_CANDIDATES)
     casting = VoteField(
         "Ordförandens utslagsröst",
-        choices={sent: ballots.CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
+        choices={sent: ballot_results.CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
         validate_choice=False,  # asked for only at a tie, and then by the page once more
     )
     lot_fell_on = SelectField("Lotten föll på", validate_choice=False)
@@ -468,7 +466,7 @@ class BallotForm(ActForm):
     ) -> Self:
         """Return the form for a ballot, with a row per voter and spare candidate rows."""
         votes_by_id = {attendee_id: _FORM_VALUES[choice] for attendee_id, choice in ballot.votes}
-        voters = vote_count.list_ballot_voters(facts, paragraph.place, ballot)
+        voters = majorities.list_ballot_voters(facts, paragraph.place, ballot)
         values = asdict(ballot) | {
             "votes": [{"person": p.id, "choice": votes_by_id.get(p.id, "")} for p in voters],
             "casting": _FORM_VALUES[ballot.casting] if ballot.casting else "",

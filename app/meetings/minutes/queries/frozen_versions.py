@@ -28,7 +28,7 @@ from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.agenda.queries import AnnexRow
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.minutes.domain.facts import ImmediateFacts
-from app.meetings.minutes.domain.locking.freeze_checks import AttestationDates, attestation_dates
+from app.meetings.minutes.domain.signatures.signing_deadline import AttestationDates, attestation_dates
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import Attestation, DecisionClause, Extract, Minutes, MinutesVersion, Paragraph, Signer
 

@@ -21,7 +21,7 @@ from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.policies import READ_AGENDA
 from app.meetings.minutes import policies, queries
 from app.meetings.minutes.domain.lifecycle.adjournment_days import format_moment
-from app.meetings.minutes.domain.locking.freeze_checks import attestation_dates
+from app.meetings.minutes.domain.signatures.signing_deadline import attestation_dates
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.queries import draft_rows
 from app.meetings.minutes.queries.draft_rows import TreatmentRow

@@ -10,7 +10,7 @@ from typing import Any
 from app.kernel.text.rich.rich_text import format_label
 from app.kernel.text.swedish import join_words
 from app.kernel.text.word_diff import TextPiece, diff_words
-from app.meetings.minutes.domain.locking.freeze_checks import AttestationDates
+from app.meetings.minutes.domain.signatures.signing_deadline import AttestationDates
 
 FRONT = 0  # the place of what is no §: who was there, where and when, who signs
 FRONT_WORDS = "Första sidan"

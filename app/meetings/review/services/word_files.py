@@ -29,9 +29,10 @@ from app.kernel.text.rich.apply_edits import list_lines, reword
 from app.kernel.text.rich.notation import Notation
 from app.kernel.text.rich.rich_text import RichText
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain import sentences
+from app.meetings.minutes.domain import standing_item_text
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
+from app.meetings.minutes.domain.lifecycle import closing_sentence
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries.frozen_versions import list_versions
 from app.meetings.minutes.services import access
@@ -243,8 +244,10 @@ def _is_attested(paragraph: ParagraphFacts) -> bool:
 def _list_generated_sentences(facts: MinutesFacts) -> list[str]:
     """List the sentences on the justering and the closing, which Klubba writes from the meeting's times and places."""
     days = (None, facts.hours.last_day)
-    closings = [sentences.closing_sentence(facts.closed_at, day) for day in days if facts.closed_at]
-    attestation = sentences.attestation_sentence(facts.attestation_place, facts.attestation_on, facts.attestation_time)
+    closings = [closing_sentence.closing_sentence(facts.closed_at, day) for day in days if facts.closed_at]
+    attestation = standing_item_text.attestation_sentence(
+        facts.attestation_place, facts.attestation_on, facts.attestation_time
+    )
     return [*closings, *filter(None, [attestation])]
 
 

@@ -25,7 +25,7 @@ from app.meetings.signing.domain import describe_signature
 from app.meetings.signing.queries import find_attested_document
 from app.records.archive import domain, queries
 from app.reporting.annual_report import queries as annual
-from app.reporting.annual_report.domain import SignatureAnswer
+from app.reporting.annual_report.domain.states import SignatureAnswer
 
 if TYPE_CHECKING:
     from app.association.register.models import Case

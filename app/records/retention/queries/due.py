@@ -13,7 +13,7 @@ from app.association.register.models import Case, CaseLink, Record, RecordFile
 from app.documents.files.domain import ERASED_SHA256
 from app.documents.files.models import Document, FileVersion
 from app.finance.budget.queries import list_unpaid_request_files
-from app.funding.payments.domain import RequestState
+from app.funding.payments.domain.requests import RequestState
 from app.funding.payments.models import PaymentRequest
 from app.kernel.core import clock
 from app.kernel.database.erasure_log import ERASED_TEXT

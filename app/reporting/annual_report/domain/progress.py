@@ -4,8 +4,9 @@ from dataclasses import dataclass
 from datetime import date
 from enum import Enum
 
+from app.finance.statements.domain import PaperKind
 from app.kernel.text.swedish import format_day, join_words, pluralize
-from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.domain.states import DocumentState
 
 
 class Stage(Enum):

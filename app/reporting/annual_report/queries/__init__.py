@@ -19,7 +19,7 @@ from app.documents.files.models import FileVersion
 from app.documents.sealing import queries as sealing
 from app.documents.sealing.models import PdfExport
 from app.finance.books.domain.outcome import is_year_end
-from app.finance.statements.domain import Frozen
+from app.finance.statements.domain import Frozen, PaperKind
 from app.funding.figures.domain import exhibits, snapshots
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -30,8 +30,8 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import DocumentState, PaperKind, progress
+from app.reporting.annual_report.domain import progress, states
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.models import (
     AuditReport,
     Discharge,
@@ -270,7 +270,7 @@ def list_signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...
 def find_frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
     """Return a document's frozen tables, if they should still match today's figures."""
     document = find_document(session, kind, year)
-    if document is None or not domain.must_match_books(kind, document.state):
+    if document is None or not states.must_match_books(kind, document.state):
         return None
     tables = snapshots.deserialize_tables(document.chapters)
     return Frozen(document.title, document.path, tables, document.until)

@@ -7,21 +7,22 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
+from app.finance.statements.domain import PaperKind
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.minutes.domain.terms import Capacity
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import load_minutes
-from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import PaperKind, Signatory
+from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain.states import Signatory
 from app.reporting.annual_report.models import YearDocument
 
 
 def list_board_regulars(session: Session, day: date) -> list[Signatory]:
     """Return the board's regulars on a day, the chair first."""
     seats = seat_queries.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
-    regulars = [seat for seat in seats if seat.role in domain.REGULARS]
-    regulars.sort(key=lambda seat: domain.REGULARS.index(seat.role))
+    regulars = [seat for seat in seats if seat.role in states.REGULARS]
+    regulars.sort(key=lambda seat: states.REGULARS.index(seat.role))
     return [Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "") for seat in regulars]
 
 
@@ -60,7 +61,7 @@ def list_awaited_signers(session: Session, document: YearDocument) -> list[Signa
             if substitute.person_id in successor_ids and substitute.replaces_id:
                 successor_ids.remove(substitute.person_id)
                 answered_ids.add(substitute.replaces_id)
-    return domain.list_awaited_signers(
+    return states.list_awaited_signers(
         holders=regulars,
         current_regulars=list_board_regulars(session, clock.today()),
         answered_ids=answered_ids,

@@ -10,7 +10,7 @@ from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.forms import coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, routes
-from app.reporting.annual_report.domain import HAND_IN_AUDIT, WRITE_DOCUMENT, DocumentState
+from app.reporting.annual_report.domain.states import HAND_IN_AUDIT, WRITE_DOCUMENT, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages

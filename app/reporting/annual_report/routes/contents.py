@@ -10,7 +10,8 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.fields import peek
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, services
-from app.reporting.annual_report.domain import WRITE_DOCUMENT, initiatives, outline
+from app.reporting.annual_report.domain import initiatives, outline
+from app.reporting.annual_report.domain.states import WRITE_DOCUMENT
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages

@@ -12,6 +12,7 @@ from app.decisions.matters.routes import list_between_notes
 from app.decisions.matters.services import list_locked_adoptions
 from app.documents.files.domain import DOCX
 from app.documents.signed_papers.queries import describe_scans
+from app.finance.statements.domain import PaperKind
 from app.finance.statements.queries import list_part_year_end_dates
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_word, render_workbook
@@ -23,9 +24,10 @@ from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.queries.summons.personal_links import list_person_ids_with_login
-from app.reporting.annual_report import documents, domain, queries, services
-from app.reporting.annual_report.domain import READ_DOCUMENT, DocumentState, PaperKind, outline, progress
+from app.reporting.annual_report import documents, queries, services
+from app.reporting.annual_report.domain import outline, progress, states
 from app.reporting.annual_report.domain.initiatives import InitiativePage
+from app.reporting.annual_report.domain.states import READ_DOCUMENT, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes import DOCUMENT_PATH, KINDS_BY_SLUG, pages
@@ -45,7 +47,7 @@ def index() -> ViewResponse:
     """List the documents by year, including those that are due to be started."""
     session, this_year = db.session(), clock.today().year
     rows = {(row.year, row.kind): state_tag(row) for row in queries.list_documents(session)}
-    if require_actor().may(domain.WRITE_DOCUMENT):
+    if require_actor().may(states.WRITE_DOCUMENT):
         due_keys = [
             (this_year - 1, PaperKind.ANNUAL),
             (this_year, PaperKind.PLAN),
@@ -56,7 +58,7 @@ def index() -> ViewResponse:
         rows = {key: {"state": "Inte påbörjad"} for key in due_keys} | rows
     years: dict[int, list[dict[str, str]]] = {}
     for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):
-        link = {"text": domain.format_title(kind, year), "href": domain.document_path(kind, year)}
+        link = {"text": states.format_title(kind, year), "href": states.document_path(kind, year)}
         years.setdefault(year, []).append(link | rows[year, kind])
     return render_template("reporting/annual_report/index.html", years=years)
 
@@ -67,7 +69,7 @@ def document(year: int, name: str) -> ViewResponse:
     """Show a document's progress and next step; a POST creates the document."""
     session, actor, kind = db.session(), require_actor(), KINDS_BY_SLUG[name]
     if request.method == "POST":
-        authorize(domain.WRITE_DOCUMENT, kind)
+        authorize(states.WRITE_DOCUMENT, kind)
         with db.transaction():
             create_document(session, actor=actor, kind=kind, year=year)
         return web.redirect_to("annual_report.document", year=year, name=name)
@@ -75,9 +77,9 @@ def document(year: int, name: str) -> ViewResponse:
     if year_document is None or not actor.may(READ_DOCUMENT, year_document):
         return render_template(
             "reporting/annual_report/unbegun.html",
-            name=domain.format_title(kind, year),
-            may_write=actor.may(domain.WRITE_DOCUMENT),
-            too_early=year > domain.latest_allowed_year(kind, clock.today()),
+            name=states.format_title(kind, year),
+            may_write=actor.may(states.WRITE_DOCUMENT),
+            too_early=year > states.latest_allowed_year(kind, clock.today()),
             earlier=queries.find_previous_document(session, kind, year),
             sent_back=queries.get_referral_text(session, year_document)
             or queries.describe_correction(session, year_document),
@@ -193,10 +195,10 @@ def _build_frozen_context(session: Session, year_document: YearDocument) -> dict
     is_proposed = year_document.state is DocumentState.PROPOSED
     is_open = is_proposed and not list_locked_adoptions(session, year_document.case_id)
     return {
-        "may_write": actor.may(domain.WRITE_DOCUMENT),
-        "may_reopen": is_open and actor.may(domain.WRITE_DOCUMENT),
+        "may_write": actor.may(states.WRITE_DOCUMENT),
+        "may_reopen": is_open and actor.may(states.WRITE_DOCUMENT),
         "is_public": secrecy.is_public(session, year_document),
-        "may_audit": actor.may(domain.HAND_IN_AUDIT),
+        "may_audit": actor.may(states.HAND_IN_AUDIT),
         "awaited": awaited,
         "no_login": join_words(s.name for s in awaited if s.person_id not in ids_with_login and not s.has_left),
         "may_sign": any(signer.person_id == actor.person_id and not signer.has_left for signer in awaited),

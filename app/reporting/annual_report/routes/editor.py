@@ -10,7 +10,8 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import coerce_id
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.reporting.annual_report import forms, queries, services
-from app.reporting.annual_report.domain import WRITE_DOCUMENT, outline, progress
+from app.reporting.annual_report.domain import outline, progress
+from app.reporting.annual_report.domain.states import WRITE_DOCUMENT
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents
 from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages

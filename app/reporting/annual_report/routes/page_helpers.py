@@ -9,8 +9,15 @@ from app.kernel.core.actor import Permission
 from app.kernel.database import db
 from app.kernel.http.authz import authorize, require_actor
 from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to
-from app.reporting.annual_report import domain, queries
-from app.reporting.annual_report.domain import DocumentState, outline
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import outline
+from app.reporting.annual_report.domain.states import (
+    KIND_PATHS,
+    STATE_LABELS,
+    STATE_MARKS,
+    WRITE_DOCUMENT,
+    DocumentState,
+)
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.routes import KINDS_BY_SLUG, pages
 
@@ -34,12 +41,12 @@ def get_draft_for_editing(year: int, slug: str) -> YearDocument:
 
     A POST goes through, so that the service rejects it and the form is shown again.
     """
-    year_document = get_document_or_404(year, slug, domain.WRITE_DOCUMENT)
+    year_document = get_document_or_404(year, slug, WRITE_DOCUMENT)
     return year_document if request.method == "POST" else redirect_unless_state(year_document, DocumentState.DRAFTING)
 
 
 def _url_args(year_document: YearDocument) -> dict[str, Any]:
-    return {"year": year_document.year, "name": domain.KIND_PATHS[year_document.kind]}
+    return {"year": year_document.year, "name": KIND_PATHS[year_document.kind]}
 
 
 @pages.app_template_global("year_document_url")
@@ -68,7 +75,7 @@ def render_confirmation(document: YearDocument, question: str, consequence: str,
 
 def state_tag(year_document: YearDocument) -> dict[str, str]:
     """Return the label and style of a document's state tag."""
-    return {"state": domain.STATE_LABELS[year_document.state], "kind": domain.STATE_MARKS[year_document.state]}
+    return {"state": STATE_LABELS[year_document.state], "kind": STATE_MARKS[year_document.state]}
 
 
 def build_flaw_rows(year_document: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:

@@ -10,6 +10,7 @@ from app.documents.sealing import services as sealing
 from app.documents.sealing.services.email_pdfs import can_convert
 from app.documents.signed_papers.services import compare_upload
 from app.finance.budget import queries as budget
+from app.finance.statements.domain import PaperKind
 from app.funding.figures.services.contents_pages import measures_pages
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db, edit_conflicts
@@ -17,8 +18,14 @@ from app.kernel.http import ui, web
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
-from app.reporting.annual_report import domain, forms, queries, routes, services
-from app.reporting.annual_report.domain import SIGN_DOCUMENT, WRITE_DOCUMENT, DocumentState, PaperKind
+from app.reporting.annual_report import forms, queries, routes, services
+from app.reporting.annual_report.domain.states import (
+    READ_DOCUMENT,
+    SIGN_DOCUMENT,
+    WRITE_DOCUMENT,
+    DocumentState,
+    Signatory,
+)
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.queries.signers import list_excusable_signers, list_paper_signers
@@ -130,7 +137,7 @@ def sign(year: int, name: str) -> ViewResponse:
     )
 
 
-def _build_signer_choices(signers: list[domain.Signatory]) -> dict[str, str]:
+def _build_signer_choices(signers: list[Signatory]) -> dict[str, str]:
     return {str(signer.person_id): f"{signer.name}, {signer.function}" for signer in signers}
 
 
@@ -260,10 +267,10 @@ def send(year: int, name: str) -> ViewResponse:
 
 
 @pages.get(f"{DOCUMENT_PATH}/ansvarsfrihet")
-@requires(domain.READ_DOCUMENT)
+@requires(READ_DOCUMENT)
 def discharges(year: int, name: str) -> ViewResponse:
     """Show each member's decision on ansvarsfrihet."""
-    document = redirect_unless_state(get_document_or_404(year, name, domain.READ_DOCUMENT), *_AUDITED_STATES)
+    document = redirect_unless_state(get_document_or_404(year, name, READ_DOCUMENT), *_AUDITED_STATES)
     return render_template(
         "reporting/annual_report/discharges.html",
         document=document,

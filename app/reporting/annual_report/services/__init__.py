@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files.services import store, validate_upload
-from app.finance.statements.domain import MissingInput, Statements, checks, earlier_form, thousands
+from app.finance.statements.domain import MissingInput, PaperKind, Statements, checks, earlier_form, thousands
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import secrecy, snapshots
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
@@ -22,9 +22,10 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.kernel.text.swedish import format_day
-from app.reporting.annual_report import documents, domain, queries
-from app.reporting.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind, commitments
+from app.reporting.annual_report import documents, queries
+from app.reporting.annual_report.domain import commitments, states
 from app.reporting.annual_report.domain.outline import ANNEXES, AnnexKind, Draft, DraftSection
+from app.reporting.annual_report.domain.states import DOCUMENT_MACHINE, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services.annexes import build_annex, build_initiative_pages
@@ -118,7 +119,7 @@ def build_draft(session: Session, document: YearDocument, *, annexes: bool = Tru
     elif is_annual and (text := _describe_goals_problem(session, document, check_outdated=annexes)):
         lacks.append(MissingInput(text, f"/mal/{document.year}", stops=False))
     has_period = document.kind is PaperKind.INTERIM and "income_statement" in computed.exhibits
-    if has_period and (text := domain.check_interim_period(last_day)):
+    if has_period and (text := states.check_interim_period(last_day)):
         lacks.append(MissingInput(text, "/bokforing", stops=False))
     computed = replace(computed, lacks=tuple(lacks))
     chosen_annexes = [annex_kind for annex_kind in ANNEXES[document.kind] if annexes and annex_kind in document.annexes]
@@ -198,7 +199,7 @@ class FigureChanges(NamedTuple):
 
 def find_changes_since_freeze(session: Session, document: YearDocument) -> FigureChanges | None:
     """Return what has changed since a document was frozen, if anything."""
-    if not domain.must_match_books(document.kind, document.state):
+    if not states.must_match_books(document.kind, document.state):
         return None
     current_tables = build_draft(session, document).tables
     if snapshots.hash_figures(current_tables) == document.figures_sha256:

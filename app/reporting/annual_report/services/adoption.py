@@ -14,6 +14,7 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import find_open_board_meeting, list_open_board_meetings
 from app.finance.budget.services import proposal as budget
+from app.finance.statements.domain import PaperKind
 from app.funding.figures.domain import snapshots
 from app.funding.figures.services import store_as_word
 from app.kernel.core import clock
@@ -24,8 +25,9 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes.annex_files import attach_stored_files, edit_annex
-from app.reporting.annual_report import documents, domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
+from app.reporting.annual_report import documents, notifications, queries
+from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain.states import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit, transition
 from app.reporting.annual_report.services.drafts import confirm_texts
@@ -156,7 +158,7 @@ def clear_paragraph(document: YearDocument) -> None:
 
 def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
     """Return the adoption or the rejection of the file that is frozen now."""
-    clauses = domain.build_proposed_clauses(document.kind, document.year)
+    clauses = states.build_proposed_clauses(document.kind, document.year)
     if verdict is Verdict.REJECT:
         clauses = (f"inte {clauses[0]}",)
     elif document.replaces:
@@ -165,7 +167,7 @@ def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
 
 
 def _build_agenda_matter(session: Session, document: YearDocument) -> AgendaMatter:
-    background = domain.build_agenda_background(document.kind, document.year)
+    background = states.build_agenda_background(document.kind, document.year)
     return AgendaMatter(
         db.require(document.case_id),
         document.title,

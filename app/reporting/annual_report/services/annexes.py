@@ -7,11 +7,11 @@ from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
 from app.finance.ledger.queries import list_accruals, read_ledger
-from app.finance.statements.domain import Statements, checks, operations, thousands
+from app.finance.statements.domain import PaperKind, Statements, checks, operations, thousands
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.queries import read_entries
-from app.reporting.annual_report.domain import PaperKind, initiatives
+from app.reporting.annual_report.domain import initiatives
 from app.reporting.annual_report.domain.outline import ANNEX_LABELS, AnnexKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents

@@ -17,7 +17,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.text.sensitive_content import SensitiveFinding
 from app.reporting.annual_report import queries
-from app.reporting.annual_report.domain import DocumentEvent, DocumentState
+from app.reporting.annual_report.domain.states import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import AuditReport, YearDocument
 from app.reporting.annual_report.services import (
     Upload,

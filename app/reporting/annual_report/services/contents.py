@@ -13,8 +13,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words
-from app.reporting.annual_report import domain, queries
-from app.reporting.annual_report.domain import DocumentState, initiatives, outline
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import initiatives, outline
+from app.reporting.annual_report.domain.states import MAX_PICTURES, MIN_COVER_WIDTH, DocumentState
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.queries import contents
 from app.reporting.annual_report.services import Upload, build_draft, lock_document_in_state, record_audit
@@ -39,7 +40,7 @@ def add_picture(
     """
     texts = _clean_picture_texts(alt_text, caption)
     cleaned = files.clean_picture(file.filename, file.content, field="file")
-    if section_id is None and cleaned.width < domain.MIN_COVER_WIDTH:
+    if section_id is None and cleaned.width < MIN_COVER_WIDTH:
         raise DomainError("year_document.small_cover", field="file", width=cleaned.width)
     document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     section_text = f"avsnittet ”{queries.get_section(document, section_id).heading}”" if section_id else ""
@@ -56,7 +57,7 @@ def add_picture(
     for earlier in contents.list_pictures(document, section_id):
         if section_id is None or earlier.file.sha256 == stored.sha256:
             document.pictures.remove(earlier)
-    if len(document.pictures) >= domain.MAX_PICTURES:
+    if len(document.pictures) >= MAX_PICTURES:
         raise DomainError("year_document.many_pictures", field="file")
     position = max((row.position for row in document.pictures), default=0) + 1
     document.pictures.append(

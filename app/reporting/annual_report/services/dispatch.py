@@ -24,7 +24,7 @@ from app.kernel.database import db, edit_conflicts
 from app.kernel.mail.templates import queue_rendered
 from app.kernel.text.swedish import format_day, join_words
 from app.reporting.annual_report import notifications, queries
-from app.reporting.annual_report.domain import DocumentEvent, DocumentState
+from app.reporting.annual_report.domain.states import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import Discharge, YearDocument, YearSending
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.services import (

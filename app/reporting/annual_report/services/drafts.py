@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
 from app.association.reminders.services import queue_reminder_email
+from app.finance.statements.domain import PaperKind
 from app.finance.statements.queries import list_part_year_end_dates
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -17,8 +18,9 @@ from app.kernel.database import audit_log, db, edit_conflicts
 from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import unmark_duty
-from app.reporting.annual_report import domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentState, PaperKind, figures, initiatives, outline
+from app.reporting.annual_report import notifications, queries
+from app.reporting.annual_report.domain import figures, initiatives, outline, states
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit
 
@@ -36,8 +38,8 @@ def create_document(session: Session, *, actor: Actor, kind: PaperKind, year: in
     """
     if existing := queries.find_document(session, kind, year):
         return existing
-    if year > domain.latest_allowed_year(kind, clock.today()):
-        raise DomainError("year_document.too_early", title=domain.format_title(kind, year).lower())
+    if year > states.latest_allowed_year(kind, clock.today()):
+        raise DomainError("year_document.too_early", title=states.format_title(kind, year).lower())
     previous = queries.find_previous_document(session, kind, year)
     document = YearDocument(
         kind=kind,
@@ -344,7 +346,7 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
         explanations=dict(original.explanations),
         initiative_reviews=dict(original.initiative_reviews),
         clauses=[],
-        replaces=domain.format_decision_reference(original.paragraph_label, original.adopted_on),
+        replaces=states.format_decision_reference(original.paragraph_label, original.adopted_on),
         sections=_copy_sections_with_text(original, original.year),
     )
     correction.pictures = _copy_pictures(original, correction)

@@ -2,7 +2,8 @@
 
 from app.association.organisation.services.duties import Duty
 from app.kernel.core.panels import PanelLink
-from app.reporting.annual_report import domain, queries
+from app.reporting.annual_report import queries
+from app.reporting.annual_report.domain import states
 
 
 def list_duties() -> list[Duty]:
@@ -13,7 +14,7 @@ def list_duties() -> list[Duty]:
             heading="Årsredovisning att underteckna",
             select_open=queries.select_unsigned_by_person,
             describe=lambda row: PanelLink(
-                domain.format_title(row.kind, row.year), domain.document_path(row.kind, row.year)
+                states.format_title(row.kind, row.year), states.document_path(row.kind, row.year)
             ),
             advice="Den som har lämnat styrelsen väntas inte längre. Registrera annars en utebliven underskrift.",
         )

@@ -10,7 +10,7 @@ from app.decisions.matters.services import Effect, Matter, format_citation
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.reporting.annual_report import queries
-from app.reporting.annual_report.domain import DocumentState
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import adoption, effects, record_audit
 

@@ -15,6 +15,7 @@ from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
 from app.documents.signed_papers.queries import describe_confirmed_differences
 from app.documents.signed_papers.services import CheckedScan, accept_scan
+from app.finance.statements.domain import PaperKind
 from app.funding.figures.services import store_final_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -24,8 +25,9 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import mark_duty
-from app.reporting.annual_report import documents, domain, notifications, queries
-from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind, Signatory, SignatureAnswer
+from app.reporting.annual_report import documents, notifications, queries
+from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain.states import DocumentEvent, DocumentState, Signatory, SignatureAnswer
 from app.reporting.annual_report.models import YearDocument, YearSignature
 from app.reporting.annual_report.queries.signers import list_board_regulars, list_excusable_signers, list_paper_signers
 from app.reporting.annual_report.services import (
@@ -173,7 +175,7 @@ def _finalize_if_fully_signed(session: Session, actor: Actor, document: YearDocu
         year=document.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
         done_on=document.signed_on,
-        reference=domain.format_decision_reference(document.paragraph_label, db.require(document.adopted_on)),
+        reference=states.format_decision_reference(document.paragraph_label, db.require(document.adopted_on)),
     )
     record_arrival(session, actor=actor, about=document, text=f"{document.title} är undertecknad.", path=document.path)
 

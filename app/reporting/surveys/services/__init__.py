@@ -9,7 +9,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments.domain import require_no_personal_numbers
+from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound

@@ -8,7 +8,7 @@ from enum import StrEnum
 from app.finance.statements.domain import PaperKind
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.meetings.calendar.domain import NOT_OURS, NOT_OURS_LABEL, Duty, DutyKind
-from app.reporting.annual_report.domain import DocumentState, document_path, has_reached
+from app.reporting.annual_report.domain.states import DocumentState, document_path, has_reached
 
 SEE_YEAR = permission("year.see", is_office, is_board, is_auditor)
 HANDLE_YEAR = permission("year.handle", is_office)

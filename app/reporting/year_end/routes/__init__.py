@@ -23,9 +23,8 @@ from app.kernel.http.web import ViewResponse, flash_and_redirect, redirect_to, y
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import NOT_OURS
-from app.reporting.annual_report import domain as annual_report_domain
 from app.reporting.annual_report import queries as annual_report_queries
-from app.reporting.annual_report.domain import progress
+from app.reporting.annual_report.domain import progress, states
 from app.reporting.year_end import domain, queries
 from app.reporting.year_end.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, MissingItem, Stage
 from app.reporting.year_end.queries import Year
@@ -47,11 +46,11 @@ def document_link(document: YearDocument) -> PanelLink:
     """Build the link to a year document, with its state and where it was adopted."""
     adopted_on = document.adopted_on
     return PanelLink(
-        annual_report_domain.KIND_LABELS[document.kind],
+        states.KIND_LABELS[document.kind],
         path_if_allowed(document.path, document),
-        annual_report_domain.format_decision_reference(document.paragraph_label, adopted_on) if adopted_on else "",
-        annual_report_domain.STATE_LABELS[document.state],
-        annual_report_domain.STATE_MARKS[document.state],
+        states.format_decision_reference(document.paragraph_label, adopted_on) if adopted_on else "",
+        states.STATE_LABELS[document.state],
+        states.STATE_MARKS[document.state],
     )
 
 
@@ -74,7 +73,7 @@ def show(year: int) -> ViewResponse:
     """Show how far a year has come, and what is missing."""
     session, may_handle = db.session(), require_actor().may(HANDLE_YEAR)
     year_status = queries.load_year(session, require_budget_year(year))
-    locked = year_status.facts.reached(PaperKind.ANNUAL, annual_report_domain.DocumentState.PROPOSED)
+    locked = year_status.facts.reached(PaperKind.ANNUAL, states.DocumentState.PROPOSED)
     booked = locked or year_status.facts.booked_to is not None
     closing = statements.build_closing_statements(session, year, overview=False) if booked else None
     facts = replace(year_status.facts, disagrees=closing is not None and closing.disagrees)
@@ -129,7 +128,7 @@ def _list_document_next_step(year_status: Year, stage: Stage) -> Iterator[Missin
     document = year_status.documents.get(kind) if kind else None
     if document is None:
         return
-    if document.state is annual_report_domain.DocumentState.DRAFTING:
+    if document.state is states.DocumentState.DRAFTING:
         text = f"{document.title} är ett utkast. {annual_report_queries.get_referral_text(db.session(), document)}"
         yield MissingItem(text.strip(), document.path, "Fortsätt skriva")
         return
@@ -137,7 +136,7 @@ def _list_document_next_step(year_status: Year, stage: Stage) -> Iterator[Missin
     if step.stage and step.page:
         yield MissingItem(step.text, f"{document.path}/{step.page}", step.label)
     elif step.stage:
-        yield MissingItem(step.text, document.path, f"Öppna {annual_report_domain.KIND_DEFINITE_FORMS[document.kind]}")
+        yield MissingItem(step.text, document.path, f"Öppna {states.KIND_DEFINITE_FORMS[document.kind]}")
 
 
 def _list_side_warnings(year_status: Year, closing: Statements | None, stage: Stage | None) -> Iterator[MissingItem]:
@@ -146,16 +145,16 @@ def _list_side_warnings(year_status: Year, closing: Statements | None, stage: St
     for fault in closing.faults if closing and stage else ():
         if fault.key == checks.OUTDATED_CHECK_KEY:
             yield MissingItem(fault.text, fault.href, kind="warning")
-    if closing and stage and not facts.reached(closing.kind, annual_report_domain.DocumentState.PROPOSED):
+    if closing and stage and not facts.reached(closing.kind, states.DocumentState.PROPOSED):
         planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
         for remark in closing.faults if planning_left else closing.remarks:
             yield MissingItem(remark.text, remark.href or f"/aret/{facts.year}/bokslut", kind="warning")
     for document_stage in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
         kind = domain.DOCUMENT_BY_STAGE[document_stage]
-        decided = facts.reached(kind, annual_report_domain.DocumentState.ADOPTED)
+        decided = facts.reached(kind, states.DocumentState.ADOPTED)
         if decided or (kind is PaperKind.PLAN and facts.budget_adopted_on):
             for missing in _list_document_next_step(year_status, document_stage):
-                text = f"{missing.label}: {annual_report_domain.KIND_LABELS[kind].lower()}."
+                text = f"{missing.label}: {states.KIND_LABELS[kind].lower()}."
                 yield replace(missing, text=text, kind="warning")
     shares = budget.list_shares_for_year(db.session(), facts.year) if facts.today.year == facts.year else ()
     if unasked := [share.name for share in shares if share.to_request and not share.requested]:
@@ -202,12 +201,8 @@ def _build_document_link(year_status: Year, kind: PaperKind) -> PanelLink:
     if kind in year_status.documents:
         return document_link(year_status.documents[kind])
     in_time = kind is PaperKind.ANNUAL or not year_status.facts.is_over
-    path = (
-        annual_report_domain.document_path(kind, year_status.facts.year)
-        if in_time and require_actor().may(HANDLE_YEAR)
-        else ""
-    )
-    return PanelLink(annual_report_domain.KIND_LABELS[kind], path, state="Inte påbörjad")
+    path = states.document_path(kind, year_status.facts.year) if in_time and require_actor().may(HANDLE_YEAR) else ""
+    return PanelLink(states.KIND_LABELS[kind], path, state="Inte påbörjad")
 
 
 def _build_statements_link(name: str, year: int, closing: Statements | None) -> PanelLink:

@@ -26,7 +26,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.calendar.queries import list_own_duties
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.reporting.annual_report import queries as annual_report_queries
-from app.reporting.annual_report.domain import DocumentState
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.year_end import domain, queries, routes
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")

@@ -26,7 +26,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import InstrumentedAttribute, Session, aliased
 
-from app.association.accounts.domain import SEE_PEOPLE
+from app.association.accounts.domain.permissions import SEE_PEOPLE
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
 from app.association.register.domain.permissions import READ_REGISTER

@@ -7,7 +7,8 @@ import pytest
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import Purpose, compute_totp_counter
+from app.association.accounts.domain.login_limits import Purpose
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import User
 from app.association.accounts.services import passkeys, strong
 from app.kernel.core import clock as kernel_clock

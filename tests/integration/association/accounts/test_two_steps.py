@@ -8,7 +8,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.domain import Purpose, compute_totp_counter
+from app.association.accounts.domain.login_limits import Purpose
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import Passkey, PasskeyChallenge, RecoveryCode, Totp, User
 from app.association.accounts.services import factors, passkeys, sessions, strong
 from app.kernel.core import clock as kernel_clock

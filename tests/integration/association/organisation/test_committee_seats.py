@@ -11,12 +11,12 @@ from app.association.organisation.queries.last_days import holds_seat_after
 from app.association.organisation.queries.seats import get_person_roles
 from app.association.organisation.services.seats import SeatValues, add_seat
 from app.association.organisation.services.terms import end_seat
-from app.funding.payments.domain import APPROVE_REQUEST, READ_EVIDENCE
+from app.funding.payments.domain.requests import APPROVE_REQUEST, READ_EVIDENCE
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.meetings.agenda.queries.summons.guests import find_convener
-from app.reporting.annual_report.domain import SIGN_DOCUMENT
+from app.reporting.annual_report.domain.states import SIGN_DOCUMENT
 from tests.factories import cycle, meetings
 from tests.factories.people import create_body, create_person, create_seat
 

@@ -25,7 +25,7 @@ from app.meetings.agenda.queries.summons.deliveries import load_convened
 from app.meetings.agenda.queries.summons.personal_links import compute_link_expiry
 from app.meetings.agenda.services.items import agenda, vacant_offices
 from app.meetings.agenda.services.summons import send_summons
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.services.attendance import presence_changes

@@ -7,7 +7,7 @@ from app.decisions.extracts import queries
 from app.kernel.core import clock
 from app.kernel.mail.outbox import get_status
 from app.kernel.mail.statuses import MailState
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from tests.factories import cycle
 from tests.integration.decisions.after_meeting.page import map_rows, press
 from tests.integration.decisions.extracts.conftest import freeze_with_recipients

@@ -10,7 +10,7 @@ from app.documents.screening.models import FindingApproval
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.outbox import OutboxMessage, change_recipient, has_become_secret, mark_refused, undelivered_filters
 from app.meetings.agenda.models import AgendaItem
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.minutes.domain.facts import StatementFacts
 from app.meetings.minutes.domain.terms import StatementKind
 from app.meetings.minutes.models import Paragraph

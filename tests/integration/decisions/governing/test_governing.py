@@ -27,7 +27,7 @@ from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter, Withdra
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
 from app.meetings.agenda.services.summons import send_summons
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services.drafts import prepare_correction
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Paragraph

@@ -18,7 +18,7 @@ from app.funding.applications.domain.states import ApplicationState
 from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.queries import read_entries, read_grants, sum_granted_here
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestState
+from app.funding.payments.domain.requests import RequestState
 from app.funding.payments.models import LineChange, RepaymentClaim
 from app.funding.rulings import queries as rulings
 from app.funding.rulings.queries import frame as frames

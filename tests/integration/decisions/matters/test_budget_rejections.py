@@ -9,10 +9,10 @@ from app.decisions.matters.services.audit import list_findings
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.services import outside, proposal
+from app.finance.statements.domain import PaperKind
 from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.services import put_case_on_agenda
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import adoption as plans
 from tests.factories import cycle, year_documents
 from tests.factories.meetings import create_meeting

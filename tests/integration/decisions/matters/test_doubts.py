@@ -18,7 +18,7 @@ from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments import queries as payment_queries
-from app.funding.payments.domain import RequestState
+from app.funding.payments.domain.requests import RequestState
 from app.funding.payments.services import requests
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as klubba_clock

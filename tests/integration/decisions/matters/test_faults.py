@@ -14,7 +14,7 @@ from app.funding.applications.domain.states import ApplicationOutcome, Applicati
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import requests
 from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError

@@ -20,7 +20,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services.items import waiting_matters
 from app.meetings.minutes.models import Paragraph
-from app.reporting.annual_report.domain import DocumentState
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.services import adoption
 from tests.factories import cycle, immediately, year_documents
 from tests.factories.meetings import create_meeting

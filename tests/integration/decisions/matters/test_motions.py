@@ -12,7 +12,7 @@ from app.funding.applications.domain.states import ApplicationOutcome
 from app.funding.casework.services import amendments
 from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
 from app.meetings.minutes.domain.room.chair_script import build_chair_prompt
-from app.meetings.minutes.domain.voting.deliberation_text import build_deliberation_context
+from app.meetings.minutes.domain.voting.deliberation_context import build_deliberation_context
 from app.meetings.minutes.domain.voting.motions import motion_sentences, to_genitive
 from app.meetings.minutes.domain.voting.reservations import reservation_sentences
 from app.meetings.minutes.models import Paragraph

@@ -19,7 +19,7 @@ from app.decisions.per_capsulam.domain import FormAnswer
 from app.funding.agreements import services as agreements
 from app.funding.agreements.queries import drafts, signatory
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import REQUEST_MACHINE, RequestEvent, RequestState
+from app.funding.payments.domain.requests import REQUEST_MACHINE, RequestEvent, RequestState
 from app.funding.payments.models import PaymentRequest
 from app.funding.rulings.documents import get_office_signatory
 from app.kernel.core import clock as kernel_clock

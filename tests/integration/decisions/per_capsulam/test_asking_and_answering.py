@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DatabaseError
 
-from app.association.accounts.domain import Purpose
+from app.association.accounts.domain.login_limits import Purpose
 from app.association.accounts.services import factors, passkeys
 from app.association.organisation.models import Setting
 from app.association.register import queries as register

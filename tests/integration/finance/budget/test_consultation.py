@@ -12,12 +12,12 @@ from app.association.outgoing.queries import find_case_id_of_sent
 from app.finance.budget import queries
 from app.finance.budget.domain import SENTENCES
 from app.finance.budget.services import consultation
+from app.finance.statements.domain import PaperKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Annex
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.models import DutyDone
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import drafts
 from tests.factories.leaving import record_leaving
 from tests.factories.meetings import create_meeting

@@ -9,7 +9,7 @@ import pytest
 from app.finance.activities.queries import list_projects
 from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
-from app.finance.books.domain import AccountChart
+from app.finance.books.domain.states import AccountChart
 from app.finance.budget import queries
 from app.finance.ledger.queries import read_follow_up, read_ledger
 from app.finance.statements.domain import PaperKind

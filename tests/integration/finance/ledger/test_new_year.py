@@ -8,7 +8,7 @@ import pytest
 
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
-from app.finance.books.domain import AccountChart
+from app.finance.books.domain.states import AccountChart
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.services import outside
@@ -19,8 +19,8 @@ from app.finance.statements.domain import PaperKind
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import adjustments, requests
 from app.funding.payments.services.confirmations import confirm_as_shown
 from app.kernel.core import clock

@@ -20,7 +20,7 @@ from app.funding.applying.services import completions, submissions
 from app.funding.casework.queries.workspace import list_messages
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import requests
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as kernel_clock

@@ -20,7 +20,7 @@ from app.finance.budget.domain.pasted_budget import map_items_by_name
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import outside, proposal
 from app.finance.ledger.queries import read_ledger
-from app.finance.statements.domain import Column, Frozen, Item, build_amounts_table, checks, total_item
+from app.finance.statements.domain import Column, Frozen, Item, PaperKind, build_amounts_table, checks, total_item
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.prose import check_prose
@@ -37,7 +37,6 @@ from app.kernel.core.errors import NotFound
 from app.kernel.core.features import Feature
 from app.kernel.mail.outbox import OutboxMessage
 from app.reporting.annual_report import services as annual_report
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.year_end.queries.exports import build_export
 from tests.factories.economy import create_financed_initiative
 from tests.factories.people import actor_for, create_world

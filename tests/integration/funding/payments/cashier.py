@@ -7,7 +7,7 @@ from app.association.register.domain.records import RecordDirection
 from app.association.register.services.records import register_record
 from app.funding.agreements.queries import find_agreement
 from app.funding.payments import queries
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import adjustments, requests
 from app.funding.rulings.models import RecordedDecision
 from app.kernel.core import clock as klubba_clock

@@ -3,7 +3,7 @@
 import pytest
 
 from app.funding.payments import queries
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import requests
 from app.funding.rulings.queries import frame as frame_queries
 from tests.factories.economy import KR, RENT, STAFF, create_financed_initiative

@@ -12,7 +12,7 @@ from app.funding.agreements.queries import in_force
 from app.funding.initiatives.queries.grants import list_planned_payments
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.queries import check_request, list_payments, load_payee
 from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.routes.requests import list_approver_warnings

@@ -8,8 +8,8 @@ from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services
 from app.funding.applying.services import drafts
 from app.funding.payments import queries
-from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import adjustments, requests
 from app.funding.payments.services.confirmations import confirm_as_shown
 from app.funding.rulings import queries as ruling_queries

@@ -3,7 +3,7 @@
 from datetime import date
 
 from app.funding.initiatives.queries.grants import list_planned_payments
-from app.funding.payments.domain import RequestState
+from app.funding.payments.domain.requests import RequestState
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.swedish import format_day
 from tests.integration.funding.payments.cashier import read_column

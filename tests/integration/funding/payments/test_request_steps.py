@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.association.register.domain.records import RecordDirection
 from app.association.reminders.models import Arrival
-from app.funding.payments.domain import RequestState
+from app.funding.payments.domain.requests import RequestState
 from app.funding.payments.routes import _build_request_task
 from app.funding.payments.services import requests
 from tests.factories.economy import KR, STAFF

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.funding.payments import queries
-from app.funding.payments.domain import RequestState
+from app.funding.payments.domain.requests import RequestState
 from app.funding.payments.services import adjustments, requests, revisions
 from tests.factories.economy import KR, RENT, STAFF
 from tests.integration.funding.payments.cashier import TODAY, Cashier

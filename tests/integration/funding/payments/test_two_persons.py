@@ -19,7 +19,7 @@ from app.association.reminders.services import send_due_reminders
 from app.funding.approvers import queries
 from app.funding.approvers.domain import list_confirmers
 from app.funding.approvers.services import confirm_approver
-from app.funding.payments.domain import RequestContent, RequestState
+from app.funding.payments.domain.requests import RequestContent, RequestState
 from app.funding.payments.queries import get_account_version
 from app.funding.payments.services import adjustments, requests
 from app.kernel.core.actor import Role

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select, text
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.accounts.services import entry_links
 from app.association.organisation.models import Seat
 from app.association.reminders import services as reminders

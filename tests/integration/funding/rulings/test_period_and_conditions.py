@@ -15,8 +15,8 @@ from app.funding.agreements.queries import drafts, find_agreement
 from app.funding.applications.domain.states import DecisionKind
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestContent, RequestState
 from app.funding.payments.services import requests
 from app.funding.payments.services.confirmations import confirm_as_shown
 from app.funding.preparation.services.board.matter import ApplicationMatter

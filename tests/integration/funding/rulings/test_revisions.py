@@ -26,8 +26,8 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.ledger.queries import read_entries, sum_granted
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestContent, RequestState
 from app.funding.payments.services import adjustments, requests
 from app.funding.rulings import queries
 from app.funding.rulings.domain.clauses import build_clauses

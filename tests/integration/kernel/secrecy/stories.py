@@ -34,7 +34,7 @@ from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.models import AgendaItem, Annex
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda, waiting_matters
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import signatures
 from app.meetings.corrections.services.drafts import prepare_correction
 from app.meetings.minutes.domain.decision.decision import compute_decision

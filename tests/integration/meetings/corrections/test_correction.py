@@ -21,7 +21,7 @@ from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.services.items.waiting_matters import take_up_matter
 from app.meetings.corrections import queries
-from app.meetings.corrections.domain import CorrectionRequest, validate_text_correction
+from app.meetings.corrections.domain.correction import CorrectionRequest, validate_text_correction
 from app.meetings.corrections.models import Correction, CorrectionProposal
 from app.meetings.corrections.services import drafts, registration, signatures, signers
 from app.meetings.minutes import queries as minutes

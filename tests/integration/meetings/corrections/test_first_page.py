@@ -16,7 +16,7 @@ from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.attendance_list.domain import HEADER
 from app.meetings.attendance_list.queries import list_rows
 from app.meetings.corrections import queries
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.domain.first_page import FirstPageChange
 from app.meetings.corrections.services import drafts, notes
 from app.meetings.minutes import exchange

@@ -5,7 +5,7 @@ import random
 import pytest
 
 from app.meetings.minutes.domain.attendance.arrivals import is_attending
-from app.meetings.minutes.domain.attendance.roster_text import build_roster
+from app.meetings.minutes.domain.attendance.attendance_lists import build_roster
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.services.attendance import arrivals, presence_changes
 from tests.integration.meetings.minutes.test_editor_page import WRITE, mark_presence, pair

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.meetings.minutes.domain.facts import ActKind, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.domain.voting import question_wording
-from app.meetings.minutes.domain.voting.deliberation_text import build_deliberation_context, list_acts
+from app.meetings.minutes.domain.voting.deliberation_context import build_deliberation_context, list_acts
 from app.meetings.minutes.models import Ballot
 from app.meetings.minutes.services.voting import deliberation
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened

@@ -4,7 +4,7 @@ from datetime import timedelta
 from typing import Any
 
 from app.meetings.agenda.models import Meeting
-from app.meetings.minutes.domain.sentences import presence_sentences
+from app.meetings.minutes.domain.attendance.attendance_sentences import presence_sentences
 from app.meetings.minutes.domain.terms import Mode
 from app.meetings.minutes.models import Minutes
 from app.meetings.minutes.services.attendance import roll_call

@@ -10,9 +10,9 @@ from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services.meeting import planning
 from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes.domain.attendance.arrivals import is_attending
+from app.meetings.minutes.domain.attendance.attendance_sentences import presence_sentences
 from app.meetings.minutes.domain.attendance.presence import has_recusal, list_movements
 from app.meetings.minutes.domain.locking.freeze_checks import filter_blocking
-from app.meetings.minutes.domain.sentences import presence_sentences
 from app.meetings.minutes.domain.signatures.immediate_attestation import list_paragraph_signers
 from app.meetings.minutes.domain.signatures.signers import format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome, SignerRole

@@ -6,8 +6,8 @@ import pytest
 from sqlalchemy.orm import Session
 
 from app.meetings.agenda.domain.meeting.states import MeetingState
-from app.meetings.minutes.domain.attendance.roster_text import build_roster, build_roster_at
-from app.meetings.minutes.domain.sentences import presence_sentences
+from app.meetings.minutes.domain.attendance.attendance_lists import build_roster, build_roster_at
+from app.meetings.minutes.domain.attendance.attendance_sentences import presence_sentences
 from tests.factories import seed_minutes as seed
 from tests.factories.minutes import seed_minutes_closed
 

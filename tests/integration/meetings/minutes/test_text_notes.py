@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from app.meetings.minutes.domain.decision.decision import compute_decision
-from app.meetings.minutes.domain.locking.text_checks import list_leftovers, list_unrecorded_events
+from app.meetings.minutes.domain.locking.typed_text_checks import list_leftovers, list_unrecorded_events
 from app.meetings.minutes.domain.signatures.signers import list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, SignerRole
 from app.meetings.minutes.services import access

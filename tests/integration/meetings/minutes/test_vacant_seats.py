@@ -15,7 +15,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.services.summons import replies
-from app.meetings.minutes.domain.sentences import presence_sentences
+from app.meetings.minutes.domain.attendance.attendance_sentences import presence_sentences
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind
 from app.meetings.minutes.services.attendance import presence_changes, roll_call
 from app.meetings.minutes.services.attendance.roll_call import RosterMark

@@ -7,8 +7,8 @@ import pytest
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.meetings.agenda.queries.summons.sent_papers import format_time_and_place
+from app.meetings.minutes.domain.attendance.attendance_sentences import list_remote_attendees, presence_sentences
 from app.meetings.minutes.domain.locking.freeze_checks import freezing_problems
-from app.meetings.minutes.domain.sentences import list_remote_attendees, presence_sentences
 from app.meetings.minutes.domain.terms import FixLocation, Mode
 from app.meetings.minutes.services.attendance import remote_attendance, roll_call
 from tests.factories import cycle

@@ -14,7 +14,7 @@ from app.decisions.per_capsulam.services import QuestionFacts
 from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import drafts, signatures
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod

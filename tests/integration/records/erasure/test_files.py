@@ -11,7 +11,7 @@ from app.documents.screening import services as screening
 from app.documents.screening.services.scan_job import scan_next_file
 from app.funding.applications import queries as applications
 from app.funding.applying.services import drafts, submissions
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import requests
 from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core.actor import Role

@@ -21,7 +21,7 @@ from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.models import RepaymentClaim
 from app.funding.payments.services import adjustments
 from app.funding.payments.services import requests as request_services

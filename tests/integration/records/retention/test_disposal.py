@@ -16,7 +16,7 @@ from app.documents.files import services as files
 from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
-from app.funding.payments.domain import RequestContent
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import requests as request_services
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role

@@ -13,6 +13,7 @@ from app.finance.books.domain.lines import STATE
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
+from app.finance.statements.domain import PaperKind
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
@@ -26,7 +27,7 @@ from app.meetings.calendar.domain import DutyKind
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.locking import minutes_lock
 from app.reporting.annual_report import notifications, queries
-from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.services import adoption as adoption_services
 from app.reporting.annual_report.services import dispatch
 from tests.factories import board, cycle, deciding, decisions, earlier_release

@@ -11,8 +11,8 @@ from app.finance.books import services as books
 from app.finance.books.domain.outcome import Contingencies
 from app.kernel.database import audit_log
 from app.reporting.annual_report import services
-from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.domain.disclosures import DEFICIT
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.services import adoption, drafts
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT

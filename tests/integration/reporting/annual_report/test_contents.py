@@ -9,12 +9,12 @@ from PIL import Image
 
 from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
+from app.finance.statements.domain import PaperKind
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell
 from app.kernel.core.actor import Role
 from app.records.archive.services import papers
-from app.reporting.annual_report import documents, domain, queries, services
-from app.reporting.annual_report.domain import PaperKind
+from app.reporting.annual_report import documents, queries, services
 from app.reporting.annual_report.queries import contents as content_queries
 from app.reporting.annual_report.services import adoption, audits, contents, dispatch, drafts
 from tests.factories import people, reports
@@ -104,7 +104,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
 def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
     db_session, world, director, refusal, monkeypatch
 ):
-    monkeypatch.setattr(domain, "MAX_PICTURES", 1)
+    monkeypatch.setattr(contents, "MAX_PICTURES", 1)
     document = drafts.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
     at = {"actor": director, "document_id": document.id}
     picture = {"file": services.Upload("a.png", build_png("red")), "alt_text": "Röd"}

@@ -2,10 +2,12 @@
 
 from datetime import date
 
+from app.finance.statements.domain import PaperKind
 from app.funding.ledger.domain import Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import UNALLOCATED
 from app.kernel.database import audit_log
-from app.reporting.annual_report.domain import DocumentState, PaperKind, commitments
+from app.reporting.annual_report.domain import commitments
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.services import adoption, drafts
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT

@@ -5,9 +5,10 @@ from io import BytesIO
 import pytest
 from docx import Document
 
+from app.finance.statements.domain import PaperKind
 from app.kernel.database import audit_log
 from app.reporting.annual_report import queries, services
-from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.services import adoption, drafts
 from tests.factories import year_documents as make
 from tests.integration.reporting.annual_report.conftest import REPORT

@@ -6,6 +6,7 @@ from datetime import date
 import pytest
 
 from app.devtools.demo.reporting import invented
+from app.finance.statements.domain import PaperKind
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, iter_tables
@@ -14,7 +15,6 @@ from app.funding.reports.queries import results, schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import adoption, drafts
 from app.reporting.goals import queries as goal_queries
 from app.reporting.goals.queries import build_goals_table

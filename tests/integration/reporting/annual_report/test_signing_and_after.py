@@ -12,12 +12,13 @@ from app.association.organisation.services.association import change_settings
 from app.association.register import queries as register
 from app.decisions.matters.services import find_matter
 from app.documents.sealing import services as sealing
+from app.finance.statements.domain import PaperKind
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.records.archive import services as exporting
 from app.records.archive.services.papers import list_bundles
 from app.reporting.annual_report import notifications, queries, services
-from app.reporting.annual_report.domain import DocumentState, PaperKind
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.services import adoption, audits, dispatch, drafts, signatures
 from tests.factories import year_documents as make
 from tests.factories.leaving import list_handover_links

@@ -4,8 +4,8 @@ from datetime import date
 
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
-from app.finance.books.domain import AccountChart
 from app.finance.books.domain.outcome import LinePlacement
+from app.finance.books.domain.states import AccountChart
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, checks
 from app.funding.figures.domain.exhibits import iter_tables

@@ -11,10 +11,11 @@ from sqlalchemy import select
 from app.association.accounts.models import EntryLink, Person
 from app.finance.books import queries as books
 from app.finance.books import services as bookkeeping
-from app.finance.books.domain import AccountChart
+from app.finance.books.domain.states import AccountChart
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import outside
+from app.finance.statements.domain import PaperKind
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.reports import services as reporting
 from app.funding.reports.queries import schedules
@@ -22,7 +23,6 @@ from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry
 from app.reporting.annual_report import services as year_documents
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.services import drafts
 from app.reporting.goals import queries

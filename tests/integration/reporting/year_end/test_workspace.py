@@ -9,7 +9,7 @@ from openpyxl import load_workbook
 from app.devtools.bench import figures as bench_figures
 from app.finance.books import queries as booked
 from app.finance.books import services as books
-from app.finance.books.domain import AccountChart, BookState
+from app.finance.books.domain.states import AccountChart, BookState
 from app.finance.budget import services
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import EXHIBITS, PaperKind

@@ -6,7 +6,7 @@ import re
 import docx
 from sqlalchemy import select
 
-from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.services.strong import compute_totp_code
 from app.association.organisation.models import Seat
 from app.association.reminders import services as reminders

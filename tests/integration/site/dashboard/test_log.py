@@ -8,10 +8,10 @@ from openpyxl import load_workbook
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
+from app.finance.statements.domain import PaperKind
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
 from app.meetings.agenda.services.items import agenda
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import drafts
 from app.site.dashboard.queries import list_year_activities
 from tests.factories import cycle, meetings, year_documents

@@ -8,7 +8,7 @@ from app.funding.rulings.queries import open_data as grants
 from app.kernel.core import clock as now
 from app.kernel.core.actor import Role
 from app.kernel.http.ui import long_date
-from app.meetings.corrections.domain import CorrectionRequest
+from app.meetings.corrections.domain.correction import CorrectionRequest
 from app.meetings.corrections.services import drafts, signatures
 from tests.factories import cycle
 from tests.factories.people import PASSWORD

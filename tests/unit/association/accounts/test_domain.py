@@ -4,13 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.association.accounts.domain import (
-    describe_device,
-    find_password_weakness,
-    hash_token,
-    normalize_email,
-    sort_key,
-)
+from app.association.accounts.domain.login_limits import describe_device, hash_token
+from app.association.accounts.domain.names import normalize_email, sort_key
+from app.association.accounts.domain.passwords import find_password_weakness
 
 SWEDISH = "abcdefghijklmnopqrstuvwxyzåäö"
 

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from app.association.accounts.domain import (
+from app.association.accounts.domain.second_factors import (
     LoginFactor,
     build_otpauth_uri,
     compute_challenge,

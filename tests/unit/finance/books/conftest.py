@@ -3,7 +3,7 @@
 import pytest
 
 from app.finance.books import documents
-from app.finance.books.domain import SENTENCES
+from app.finance.books.domain.error_messages import SENTENCES
 from app.kernel.core.errors import DomainError
 
 

@@ -2,9 +2,10 @@
 
 import pytest
 
-from app.finance.books.domain import AccountChart, charts
+from app.finance.books.domain import charts
 from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile, is_balance_account
 from app.finance.books.domain.lines import all_lines, build_member_line
+from app.finance.books.domain.states import AccountChart
 from app.finance.books.domain.suggestions import suggest_placement
 
 LINES = all_lines([build_member_line(1, "Norrlandsregionen", is_region=True), build_member_line(2, "Norsjö kommun")])

@@ -5,10 +5,11 @@ from datetime import date
 import pytest
 
 from app.finance.books.documents import parse_books_file
-from app.finance.books.domain import AccountChart, book_tables, charts
+from app.finance.books.domain import book_tables, charts
 from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import BookMapping, BookOutcome, KeyFigures, LinePlacement, whole_kronor
+from app.finance.books.domain.states import AccountChart
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, build_funded_activity
 from app.kernel.core.money import sum_by_key
 from tests.factories.books import BUREAU, DATA, OPEN, build_rows_from_outcomes, printed_rows, sie

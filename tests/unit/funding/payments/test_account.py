@@ -6,16 +6,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.payments.domain import (
+from app.funding.payments.domain import account as rules
+from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
+from app.funding.payments.domain.debt import Debt, OpenClaim, split_repayment, validate_repaid_lines
+from app.funding.payments.domain.requests import (
     REQUEST_MACHINE,
     RequestEvent,
     RequestParticipants,
     RequestState,
     format_giro_account,
 )
-from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
-from app.funding.payments.domain.debt import Debt, OpenClaim, split_repayment, validate_repaid_lines
 from app.kernel.core.errors import DomainError
 
 STAFF, RENT, NEXT = Key("Personal", 2017), Key("Lokal", 2017), Key("Personal", 2018)

@@ -6,7 +6,6 @@ from datetime import date
 import pytest
 
 from app.funding.agreements.domain.terms import GrantedLine
-from app.funding.reports.domain import Period
 from app.funding.reports.domain.acceptance import (
     CostQuestion,
     EarlierStatement,
@@ -14,6 +13,7 @@ from app.funding.reports.domain.acceptance import (
     validate_nothing_after,
     validate_statement,
 )
+from app.funding.reports.domain.periods import Period
 from app.funding.reports.domain.sheet import Sheet, map_used_by_line
 from app.kernel.core.errors import DomainError
 

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from app.funding.agreements.domain.default_plans import build_default_reports
 from app.funding.agreements.domain.terms import PlannedReport
-from app.funding.reports.domain import Period, ReportState, compute_periods, get_write_blocker
+from app.funding.reports.domain.periods import Period, ReportState, compute_periods, get_write_blocker
 
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
 

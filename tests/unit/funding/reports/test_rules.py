@@ -16,7 +16,8 @@ from app.funding.figures.domain.goals import (
     parse_result,
     recompute_goal,
 )
-from app.funding.reports.domain import SENTENCES, Period, ReportState, validate_extension
+from app.funding.reports.domain.error_messages import SENTENCES
+from app.funding.reports.domain.periods import Period, ReportState, validate_extension
 from app.funding.reports.domain.results import compute_participant_results
 from app.funding.reports.domain.sheet import Sheet, check_report, iter_money_warnings
 from app.kernel.core.errors import DomainError

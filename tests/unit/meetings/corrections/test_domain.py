@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.meetings.corrections.domain import (
+from app.meetings.corrections.domain.correction import (
     MAX_TEXT_LENGTH,
     CorrectionRequest,
     build_ruling_correction,

@@ -9,14 +9,10 @@ from hypothesis import strategies as st
 
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain.meeting.hours import Hours
-from app.meetings.minutes.domain.decision.outcomes import (
-    break_sentences,
-    check_break,
-    course_sentences,
-    format_sitting_hours,
-)
+from app.meetings.minutes.domain.decision.outcomes import course_sentences
 from app.meetings.minutes.domain.facts import Break
-from app.meetings.minutes.domain.voting.motions import election_clause
+from app.meetings.minutes.domain.lifecycle.breaks import break_sentences, check_break, format_sitting_hours
+from app.meetings.minutes.domain.voting.election_clause import election_clause
 from tests.unit.meetings.minutes.people import board, minutes, paragraph
 
 DAY = Hours(date(2016, 11, 18), time(9), time(14))

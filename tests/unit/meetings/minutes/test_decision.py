@@ -24,7 +24,7 @@ from app.meetings.minutes.domain.decision.standard_clauses import (
 )
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 from app.meetings.minutes.domain.voting import motions
-from app.meetings.minutes.domain.voting.deliberation_text import build_deliberation_context
+from app.meetings.minutes.domain.voting.deliberation_context import build_deliberation_context
 from app.meetings.minutes.domain.voting.question_results import list_pending
 from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION, TODAY, motion_of
 from tests.unit.meetings.minutes.matters import (

@@ -10,13 +10,13 @@ from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.minutes.domain.decision.paragraph_status import needs_quorum
 from app.meetings.minutes.domain.locking.freeze_checks import (
     Unfinished,
-    attestation_dates,
     check_earlier_meetings,
     filter_blocking,
     freezing_problems,
 )
 from app.meetings.minutes.domain.signatures.immediate_attestation import list_changes_since_frozen
 from app.meetings.minutes.domain.signatures.signers import format_signed_spans, list_signers
+from app.meetings.minutes.domain.signatures.signing_deadline import attestation_dates
 from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Outcome, Severity, SignerRole
 from tests.unit.decisions.public_minutes import data
 from tests.unit.meetings.minutes.people import (

@@ -8,8 +8,8 @@ import pytest
 from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import Deliberation, MotionFacts
 from app.meetings.minutes.domain.terms import ChangeKind, MotionKind, Outcome
+from app.meetings.minutes.domain.voting.election_clause import election_clause
 from app.meetings.minutes.domain.voting.motions import (
-    election_clause,
     format_body_name,
     list_possible_movers,
     motion_sentences,

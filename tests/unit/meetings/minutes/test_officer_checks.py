@@ -6,12 +6,12 @@ from typing import Any
 
 import pytest
 
+from app.meetings.minutes.domain.attendance.attendance_checks import check_roster
+from app.meetings.minutes.domain.attendance.attendance_lists import build_roster
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_vacant_seats, presence_sentences
 from app.meetings.minutes.domain.attendance.presence import Attendee
-from app.meetings.minutes.domain.attendance.roster_checks import check_roster
-from app.meetings.minutes.domain.attendance.roster_text import build_roster
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.locking.freeze_checks import freezing_problems
-from app.meetings.minutes.domain.sentences import describe_vacant_seats, presence_sentences
 from app.meetings.minutes.domain.signatures.signers import format_signed_spans, is_chair_and_secretary, list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Mode, Ruling, SignerRole
 from tests.unit.meetings.minutes.people import (

@@ -1,8 +1,8 @@
 """Who is there, who serves and whether the board has a quorum, at every §."""
 
 from app.association.organisation.domain.quorum import Quorum
+from app.meetings.minutes.domain.attendance.attendance_lists import format_presence_spans
 from app.meetings.minutes.domain.attendance.presence import Attendee, Presence, build_presence_table
-from app.meetings.minutes.domain.attendance.roster_text import format_presence_spans
 from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes, list_returned_to_service
 from app.meetings.minutes.domain.terms import ChangeKind, group_into_runs
 from tests.unit.meetings.minutes.people import (

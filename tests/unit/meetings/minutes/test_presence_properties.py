@@ -6,6 +6,14 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from app.meetings.minutes.domain.attendance.attendance_checks import list_places_away
+from app.meetings.minutes.domain.attendance.attendance_lists import (
+    build_roster,
+    build_roster_at,
+    format_presence_spans,
+    list_quorum_runs,
+)
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.attendance.presence import (
     Attendee,
     Change,
@@ -15,17 +23,9 @@ from app.meetings.minutes.domain.attendance.presence import (
     was_ruled_not_recused,
 )
 from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
-from app.meetings.minutes.domain.attendance.roster_checks import list_places_away
-from app.meetings.minutes.domain.attendance.roster_text import (
-    build_roster,
-    build_roster_at,
-    format_presence_spans,
-    list_quorum_runs,
-)
 from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes, list_returned_to_service
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.locking.freeze_checks import freezing_problems
-from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.signatures.signers import format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, RecusalGround, Ruling, SignerRole
 from tests.unit.meetings.minutes.people import (

@@ -4,29 +4,29 @@ from typing import Any
 
 import pytest
 
-from app.meetings.minutes.domain.attendance.presence import Attendee, Change, Presence
-from app.meetings.minutes.domain.attendance.recusal_text import list_recused_at, recusal_sentences
-from app.meetings.minutes.domain.attendance.roster_checks import check_paragraph_duties, check_roster
-from app.meetings.minutes.domain.attendance.roster_text import (
+from app.meetings.minutes.domain.attendance.attendance_checks import check_paragraph_duties, check_roster
+from app.meetings.minutes.domain.attendance.attendance_lists import (
     build_roster,
     build_roster_at,
     describe_quorum,
     format_presence_spans,
     list_quorum_runs,
 )
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_change, presence_sentences
+from app.meetings.minutes.domain.attendance.presence import Attendee, Change, Presence
+from app.meetings.minutes.domain.attendance.recusal_text import list_recused_at, recusal_sentences
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, strip_question_prefix
-from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.signatures.immediate_attestation import list_paragraph_signers
 from app.meetings.minutes.domain.signatures.signers import format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, Choice, Ruling
-from app.meetings.minutes.domain.voting.ballots import (
+from app.meetings.minutes.domain.voting.ballot_results import (
     describe_ballot_question,
     list_ineligible_voters,
     list_missing_voters,
 )
+from app.meetings.minutes.domain.voting.majorities import list_voters
 from app.meetings.minutes.domain.voting.motions import list_possible_movers
 from app.meetings.minutes.domain.voting.reservations import list_possible_dissenters, reservation_sentences
-from app.meetings.minutes.domain.voting.vote_count import list_voters
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,

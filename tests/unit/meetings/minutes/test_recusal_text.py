@@ -4,6 +4,8 @@ from typing import Any
 
 import pytest
 
+from app.meetings.minutes.domain.attendance.attendance_lists import build_roster, build_roster_at
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.attendance.presence import (
     Attendee,
     Change,
@@ -12,9 +14,7 @@ from app.meetings.minutes.domain.attendance.presence import (
     was_ruled_not_recused,
 )
 from app.meetings.minutes.domain.attendance.recusal_text import format_recusal_ground, recusal_sentences
-from app.meetings.minutes.domain.attendance.roster_text import build_roster, build_roster_at
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
 from tests.unit.meetings.minutes.people import (
     ANNELI,

@@ -2,13 +2,13 @@
 
 from app.meetings.minutes.domain.facts import BallotFacts, Deliberation, DissentFacts, MotionFacts, StatementFacts
 from app.meetings.minutes.domain.terms import ChangeKind, Choice, MotionKind, StatementKind
-from app.meetings.minutes.domain.voting.deliberation_text import statement_sentences
 from app.meetings.minutes.domain.voting.reservations import (
     dissent_sentences,
     list_possible_dissenters,
     reservation_heading,
     reservation_sentences,
 )
+from app.meetings.minutes.domain.voting.statements import statement_sentences
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,

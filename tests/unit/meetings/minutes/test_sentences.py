@@ -6,23 +6,25 @@ from datetime import date, time
 from app.association.organisation.domain.charter import Charter
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
-from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
-from app.meetings.minutes.domain.attendance.roster_text import (
+from app.meetings.minutes.domain.attendance.attendance_lists import (
     build_roster,
     build_roster_at,
     format_presence_spans,
     list_quorum_runs,
 )
+from app.meetings.minutes.domain.attendance.attendance_sentences import (
+    describe_change,
+    leaving_sentences,
+    presence_sentences,
+)
+from app.meetings.minutes.domain.attendance.recusal_text import recusal_sentences
 from app.meetings.minutes.domain.decision.paragraph_status import compute_progress_mark
-from app.meetings.minutes.domain.sentences import (
+from app.meetings.minutes.domain.lifecycle.closing_sentence import closing_sentence
+from app.meetings.minutes.domain.standing_item_text import (
     agenda_clause,
     attestation_sentence,
     attesters_clause,
-    closing_sentence,
-    describe_change,
-    leaving_sentences,
     list_added_paragraphs,
-    presence_sentences,
 )
 from app.meetings.minutes.domain.terms import (
     Capacity,

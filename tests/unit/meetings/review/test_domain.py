@@ -6,7 +6,7 @@ from app.association.organisation.domain.charter import Charter
 from app.association.reminders.domain import ReminderPlan
 from app.documents.word import parse_prose
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.domain.locking.freeze_checks import attestation_dates
+from app.meetings.minutes.domain.signatures.signing_deadline import attestation_dates
 from app.meetings.review.domain import (
     FRONT,
     compute_fingerprints,

@@ -10,7 +10,7 @@ from PIL import Image
 
 from app.documents.letterhead.images import clean_picture
 from app.documents.letterhead.uploads import UnusableFileError
-from app.finance.statements.domain import Statements
+from app.finance.statements.domain import PaperKind, Statements
 from app.funding.figures.domain import prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import (
     Caption,
@@ -24,10 +24,11 @@ from app.funding.figures.domain.exhibits import (
     build_count_cell,
     iter_words,
 )
-from app.reporting.annual_report.domain import PaperKind, check_interim_period, initiatives, notes
+from app.reporting.annual_report.domain import initiatives, notes
 from app.reporting.annual_report.domain.board import Term, build_board_table
 from app.reporting.annual_report.domain.initiatives import AcceptedReport, InitiativeFacts
 from app.reporting.annual_report.domain.outline import AnnexKind, Draft, DraftSection
+from app.reporting.annual_report.domain.states import check_interim_period
 from app.reporting.goals.domain.chapters import without_repeats
 
 

@@ -5,13 +5,13 @@ from datetime import date
 
 import pytest
 
-from app.finance.statements.domain import FailedCheck, MissingInput, Statements
+from app.finance.statements.domain import FailedCheck, MissingInput, PaperKind, Statements
 from app.funding.figures.domain import prose, snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, DocumentSigner, Row, Table, Unit, WholeDocument
 from app.funding.figures.domain.prose import ProseField
-from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import DocumentState, PaperKind, Signatory, outline, progress
+from app.reporting.annual_report.domain import outline, progress, states
 from app.reporting.annual_report.domain.outline import AnnexKind, Draft, DraftSection
+from app.reporting.annual_report.domain.states import DocumentState, Signatory
 
 FIELDS = {
     "resultat": ProseField("resultat", "Årets resultat", "423 486 kr"),
@@ -36,7 +36,7 @@ def test_rule_f22_every_seat_awaits_its_holder_or_her_successor(sitting, answere
     members = {1: "kommunen", 2: "regionen", 3: "regionen", 4: "regionen", 5: "regionen", 6: "kommunen"}
     people = {number: Signatory(number, f"Namn {number}", "ledamot", member) for number, member in members.items()}
 
-    awaited = domain.list_awaited_signers(
+    awaited = states.list_awaited_signers(
         [people[1], people[2], people[3]], [people[number] for number in sitting], answered, successors_members
     )
 

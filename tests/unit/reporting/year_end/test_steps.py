@@ -7,7 +7,7 @@ import pytest
 from app.finance.books.domain.book_tables import build_balances_table
 from app.finance.statements.domain import PaperKind
 from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
-from app.reporting.annual_report.domain import DocumentState as State
+from app.reporting.annual_report.domain.states import DocumentState as State
 from app.reporting.year_end import domain
 from app.reporting.year_end.domain import DocumentStatus, Facts, Stage, Step, choose_year_tag
 from tests.factories.statements import build_outcome, get_row_texts

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.accounts.queries import find_user_by_email
 from app.association.organisation.queries import departures as departure_queries
 from app.association.organisation.queries import seats as seat_queries

@@ -10,7 +10,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.domain import hash_token
+from app.association.accounts.domain.login_limits import hash_token
 from app.association.accounts.services.send_check import SendCheck, check_before_send
 from app.association.organisation.queries import seats as seat_queries
 from app.association.personal_links.domain import LinkShape

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import normalize_email
+from app.association.accounts.domain.names import normalize_email
 from app.association.accounts.models import Person
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.mail.statuses import BOUNCED_NOTE, STOPPED_NOTE

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.domain import normalize_email
+from app.association.accounts.domain.names import normalize_email
 from app.association.personal_links.queries import filter_returned
 from app.kernel.core.settings import settings
 from app.meetings.agenda.queries.summons.addresses import list_addressees

@@ -8,7 +8,7 @@ from itertools import groupby
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts_queries
-from app.association.accounts.domain import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
+from app.association.accounts.domain.login_limits import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
 from app.association.accounts.services import strong
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.queries import seats as seat_queries

@@ -17,7 +17,6 @@ from app.meetings.minutes.domain.attendance.presence import (
     compute_presence,
     list_movements,
 )
-from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes
 from app.meetings.minutes.domain.decision.quick_outcomes import ROLL_CALL_HEADINGS
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import MOVEMENTS, ChangeKind, group_into_runs
@@ -87,21 +86,6 @@ def with_presence_from(person: Attendee, place: int, *, present: bool) -> Attend
         if change.kind in {ChangeKind.PRESENT, ChangeKind.ABSENT} and change.covers(place):
             return None
     return changed
-
-
-def match_substitute_at(table: PresenceTable, place: int, attendance_id: int) -> tuple[Attendee, Attendee] | None:
-    """Return a free substitute and an absent regular from the same organisation. One of them is the given attendee."""
-    replaced = [service.replaces for service in table.serving(place)]
-    for regular in table.attendees:
-        # ``seated`` means that the person holds an ordinary seat, whether present or not.
-        if not regular.seated or regular in replaced or is_attending(regular, place):
-            continue
-        member_id = regular.member_organisation_id
-        for substitute in list_available_substitutes(table, place, regular):
-            is_same_member = member_id is not None and substitute.member_organisation_id == member_id
-            if is_same_member and attendance_id in {substitute.id, regular.id}:
-                return substitute, regular
-    return None
 
 
 def can_replace_throughout(table: PresenceTable, place: int, substitute: Attendee, regular: Attendee) -> bool:

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from app.association.organisation.domain.bodies import strip_abbreviation
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.domain import sentences
+from app.meetings.minutes.domain.attendance import attendance_sentences
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable
 from app.meetings.minutes.domain.facts import MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
@@ -70,8 +70,8 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
         group_key = (format_recusal_ground(change), change.raised_by_id, change.ruling, change.last, change.question)
         groups.setdefault(group_key, []).append((person, change))
     lines = [_describe_recusal_group(facts, group) for group in groups.values()]
-    if sentences.is_duty_holder_recused(facts, place):
-        lines += sentences.leading_sentences(facts, place)
+    if attendance_sentences.is_duty_holder_recused(facts, place):
+        lines += attendance_sentences.leading_sentences(facts, place)
     return lines
 
 

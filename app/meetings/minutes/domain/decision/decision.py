@@ -40,7 +40,7 @@ from app.meetings.minutes.domain.decision.decision_result import Clause, Decisio
 from app.meetings.minutes.domain.decision.standard_clauses import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, MotionFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
-from app.meetings.minutes.domain.voting import ballots, motions, omitted_motions, question_results
+from app.meetings.minutes.domain.voting import ballot_results, motions, omitted_motions, question_results
 from app.meetings.minutes.domain.voting.question_results import Standing
 
 _TAKES_NOTE = {Outcome.NOTED: ClauseSource.NOTED, Outcome.FILED: ClauseSource.FILED}
@@ -265,7 +265,7 @@ def _compute_digest(
     texts += [motion.text for motion in unprinted_motions]
     winners = [str(answer.winner.kind) for answer in standing.answers]
     elected = [
-        ballots.compute_result(facts, paragraph.place, ballot).winner
+        ballot_results.compute_result(facts, paragraph.place, ballot).winner
         for ballot in paragraph.deliberation.ballots
         if ballot.candidates
     ]

@@ -14,7 +14,7 @@ from app.meetings.minutes.domain.decision.decision_checks import (
 from app.meetings.minutes.domain.decision.standard_clauses import UNDECIDED
 from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, cached_by_paragraph
 from app.meetings.minutes.domain.terms import Outcome, Severity
-from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation
+from app.meetings.minutes.domain.voting.vote_checks import check_deliberation
 
 _FORMALITIES = frozenset({StandingPart.OPENING, StandingPart.CLOSING})
 

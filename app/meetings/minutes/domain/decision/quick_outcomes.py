@@ -5,7 +5,7 @@ from enum import StrEnum
 from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision.paragraph_status import compute_progress_mark
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.sentences import closing_sentence
+from app.meetings.minutes.domain.lifecycle.closing_sentence import closing_sentence
 from app.meetings.minutes.domain.terms import Outcome
 
 NO_OTHER_QUESTIONS = "Inga övriga frågor anmäls."

@@ -1,13 +1,29 @@
-"""Choose the § that gets the sentence on when the meeting was closed. Pure.
+"""The sentence on when the meeting was closed, and the § that gets it. Pure.
 
 Both the preview before locking and the stored minutes use this, so that they read the same.
 """
 
 from collections.abc import Sequence
+from datetime import date, time
 from typing import NamedTuple, Protocol
 
 from app.kernel.text.rich.rich_text import RichText
+from app.kernel.text.swedish import format_day, format_time
 from app.meetings.agenda.domain.items.agenda import StandingPart
+
+
+def closing_sentence(at: time, day: date | None = None) -> str:
+    """Return the sentence with the time when the chair closes the meeting.
+
+    ``day`` is the last one, of a meeting that is held for several.
+    """
+    when = f"den {format_day(day)} " if day else ""
+    return f"Ordföranden avslutar sammanträdet {when}kl. {format_time(at)}."
+
+
+def list_closing_wordings(sentence: str) -> tuple[str, str]:
+    """Return a closing sentence, and the same as earlier releases wrote it into drafts."""
+    return sentence, sentence.replace("Ordföranden ", "Ordföranden tackar för visat intresse och ", 1)
 
 
 class ParagraphText(Protocol):

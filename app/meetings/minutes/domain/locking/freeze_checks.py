@@ -1,21 +1,20 @@
-"""What must be there before the minutes are frozen, and by when they are to be signed. Pure."""
+"""What must be there before the minutes are frozen (rule K6). Pure."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date
 
-from app.association.organisation.domain.charter import Charter
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain.items.agenda import StandingPart
-from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable
-from app.meetings.minutes.domain.attendance.roster_checks import (
+from app.meetings.minutes.domain.attendance.attendance_checks import (
     check_contradictions,
     check_paragraph_duties,
     check_roster,
     warn_of_unused_link,
 )
+from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable
 from app.meetings.minutes.domain.decision.decision_checks import decision_problems
-from app.meetings.minutes.domain.decision.outcomes import break_problems, outcome_problems, untreated_problems
+from app.meetings.minutes.domain.decision.outcomes import outcome_problems, untreated_problems
 from app.meetings.minutes.domain.decision.paragraph_status import is_unread, lacks_decision, needs_quorum
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
@@ -25,8 +24,10 @@ from app.meetings.minutes.domain.facts import (
     format_question_suffix,
 )
 from app.meetings.minutes.domain.lifecycle.adjournment_days import check_sittings, warn_of_times
+from app.meetings.minutes.domain.lifecycle.breaks import break_problems
+from app.meetings.minutes.domain.signatures.signing_deadline import attestation_dates
 from app.meetings.minutes.domain.terms import FixLocation, Outcome, Problem, Severity
-from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, warn_of_missing_propositions
+from app.meetings.minutes.domain.voting.vote_checks import check_deliberation, warn_of_missing_propositions
 
 
 def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] = ()) -> list[Problem]:
@@ -239,33 +240,6 @@ def _check_closing_and_attestation(facts: MinutesFacts) -> Iterator[Problem]:
             f"justerat senast den {format_day(last_day)}."
         )
         yield Problem("freeze.late_attestation", None, sentence, weight=Severity.WARNING)
-
-
-@dataclass(frozen=True, slots=True)
-class AttestationDates:
-    """When the minutes are to be attested (rule K7, KL 6:35)."""
-
-    remind_on: date
-    last_day: date
-    rule: str  # "14 dagar efter sammanträdet"
-
-    def late(self, today: date) -> bool:
-        """Return whether the last day for attestation has passed."""
-        return today > self.last_day
-
-    def soon(self, today: date) -> bool:
-        """Return whether today is between the reminder day and the last day."""
-        return self.remind_on <= today <= self.last_day
-
-
-def attestation_dates(ended_on: date, charter: Charter | None = None) -> AttestationDates:
-    """Return the reminder and the last day, counted from the day that the meeting ended (K7)."""
-    rules = charter or Charter()
-    return AttestationDates(
-        ended_on + timedelta(days=rules.attestation_reminder_days),
-        ended_on + timedelta(days=rules.attestation_days),
-        f"{rules.attestation_days} dagar efter sammanträdet",
-    )
 
 
 @dataclass(frozen=True, slots=True)

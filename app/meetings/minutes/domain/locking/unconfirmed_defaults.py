@@ -7,8 +7,7 @@ from dataclasses import replace
 from datetime import date, time
 
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.lifecycle.closing_sentence import place_closing
-from app.meetings.minutes.domain.sentences import closing_sentence
+from app.meetings.minutes.domain.lifecycle.closing_sentence import closing_sentence, place_closing
 
 
 def with_closing(facts: MinutesFacts, closed_at: time, closed_on: date | None) -> MinutesFacts:

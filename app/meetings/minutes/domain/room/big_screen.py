@@ -11,7 +11,7 @@ from app.meetings.minutes.domain.attendance.presence import is_recused_in_any_pa
 from app.meetings.minutes.domain.attendance.recusal_text import list_recused_at
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.domain.voting.ballots import compute_result, describe_ballot_question
+from app.meetings.minutes.domain.voting.ballot_results import compute_result, describe_ballot_question
 from app.meetings.minutes.domain.voting.motions import motion_sentences
 from app.meetings.minutes.domain.voting.question_results import is_settled
 

@@ -8,16 +8,16 @@ from dataclasses import replace
 from typing import Any
 
 from app.kernel.text.swedish import format_time
+from app.meetings.minutes.domain.attendance.attendance_sentences import BY_THE_REGISTER
 from app.meetings.minutes.domain.attendance.recusal_text import list_recused_at
 from app.meetings.minutes.domain.decision.outcomes import ATTESTED_AT_ONCE
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.lifecycle.adjournment_days import build_days_of_paragraphs, format_moment
 from app.meetings.minutes.domain.locking.freeze_checks import paragraph_problems, warn_of_changed_duties
-from app.meetings.minutes.domain.sentences import BY_THE_REGISTER
 from app.meetings.minutes.domain.signatures.signers import SignerFacts, build_signature_row, with_stand_ins
 from app.meetings.minutes.domain.signatures.substitute_signers import check_paragraph_stand_ins
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ROSTER_KEYS, Problem, SignerRole
-from app.meetings.minutes.domain.voting.deliberation_text import warn_of_missing_propositions
+from app.meetings.minutes.domain.voting.vote_checks import warn_of_missing_propositions
 
 KIND_HEADING = "Omedelbart justerad paragraf"
 

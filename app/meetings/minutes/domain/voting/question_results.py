@@ -14,7 +14,7 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
 )
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
-from app.meetings.minutes.domain.voting import motions, question_wording, vote_count
+from app.meetings.minutes.domain.voting import majorities, motions, question_wording
 from app.meetings.minutes.domain.voting.question_wording import MAIN_QUESTION, PROPOSAL, REJECTION, TODAY, Question
 
 Act = PropositionFacts | BallotFacts
@@ -68,7 +68,7 @@ def find_winner(facts: MinutesFacts, paragraph: ParagraphFacts, act: Act) -> Opt
     """Return the side that won a proposition or ballot; None while it is undecided."""
     if isinstance(act, PropositionFacts):
         return act.winner
-    passed = vote_count.has_passed(facts, paragraph.place, act)
+    passed = majorities.has_passed(facts, paragraph.place, act)
     return None if passed is None else act.yes if passed else act.no
 
 

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import BallotFacts, DissentFacts, MinutesFacts, split_nonblank_lines
 from app.meetings.minutes.domain.terms import Choice
-from app.meetings.minutes.domain.voting import ballots, motions, question_results, question_wording, vote_count
+from app.meetings.minutes.domain.voting import ballot_results, majorities, motions, question_results, question_wording
 
 
 def list_possible_dissenters(facts: MinutesFacts, place: int) -> list[Attendee]:
@@ -16,7 +16,7 @@ def list_possible_dissenters(facts: MinutesFacts, place: int) -> list[Attendee]:
     """
     table = facts.table
     voters = [
-        voter for question in table.questions_at(place) for voter in vote_count.list_voters(facts, place, question)
+        voter for question in table.questions_at(place) for voter in majorities.list_voters(facts, place, question)
     ]
     voters += [person for person in table.servers(place) if person.id in list_beaten_postponers(facts, place)]
     return [person for person in facts.attendees if person in voters]
@@ -89,14 +89,17 @@ def reservation_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return dissents, then who takes no part in the decision and who abstained (rules K1, K2)."""
     return [
         *dissent_sentences(facts, place),
-        *ballots.not_taking_part_sentences(facts, place),
-        *ballots.abstention_sentences(facts, place),
+        *ballot_results.not_taking_part_sentences(facts, place),
+        *ballot_results.abstention_sentences(facts, place),
     ]
 
 
 def reservation_heading(facts: MinutesFacts, place: int) -> str:
     """Return the heading for :func:`reservation_sentences`; abstaining is no dissent (K1)."""
-    non_participation = [*ballots.not_taking_part_sentences(facts, place), *ballots.abstention_sentences(facts, place)]
+    non_participation = [
+        *ballot_results.not_taking_part_sentences(facts, place),
+        *ballot_results.abstention_sentences(facts, place),
+    ]
     if not facts.at(place).deliberation.dissents:
         return "Deltagande i beslutet" if non_participation else ""
     return "Reservationer och deltagande i beslutet" if non_participation else "Reservationer"

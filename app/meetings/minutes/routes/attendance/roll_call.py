@@ -16,13 +16,17 @@ from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.attendance.arrivals import describe_presence
+from app.meetings.minutes.domain.attendance.attendance_checks import check_roster
+from app.meetings.minutes.domain.attendance.attendance_lists import list_quorum_runs
+from app.meetings.minutes.domain.attendance.attendance_sentences import (
+    describe_change,
+    describe_vacant_seats,
+    list_remote_attendees,
+)
 from app.meetings.minutes.domain.attendance.presence import Attendee, Presence, PresenceTable, list_movements
-from app.meetings.minutes.domain.attendance.roster_checks import check_roster
-from app.meetings.minutes.domain.attendance.roster_text import list_quorum_runs
 from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes, list_returned_to_service
 from app.meetings.minutes.domain.decision.paragraph_status import list_undecided
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.sentences import describe_change, describe_vacant_seats, list_remote_attendees
 from app.meetings.minutes.domain.signatures.officer_checks import are_duties_settled
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 from app.meetings.minutes.forms import attendance as forms

@@ -17,14 +17,15 @@ from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.minutes import queries, routes, services
+from app.meetings.minutes.domain.attendance.attendance_checks import PARTIAL_MATTER_ADVICE
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, PresenceTable
 from app.meetings.minutes.domain.attendance.recusal_text import format_recusal_ground, list_recusals_at
-from app.meetings.minutes.domain.attendance.roster_checks import PARTIAL_MATTER_ADVICE
 from app.meetings.minutes.domain.attendance.substitutes import left_after_serving, list_available_substitutes
-from app.meetings.minutes.domain.decision.outcomes import describe_outcome, format_break
+from app.meetings.minutes.domain.decision.outcomes import describe_outcome
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
 from app.meetings.minutes.domain.lifecycle.adjournment_days import format_day_break
-from app.meetings.minutes.domain.voting.motions import election_clause
+from app.meetings.minutes.domain.lifecycle.breaks import format_break
+from app.meetings.minutes.domain.voting.election_clause import election_clause
 from app.meetings.minutes.forms.attendance import RecusalForm
 from app.meetings.minutes.forms.deliberation import AdjournmentForm, ElectionForm, OutcomeForm
 from app.meetings.minutes.policies import WRITE_MINUTES

@@ -30,12 +30,12 @@ from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain.items.case_links import list_granting_clauses
 from app.meetings.agenda.queries.summons.deliveries import has_sent_from_klubba
 from app.meetings.agenda.routes.items.case_links import build_unregistered_note
-from app.meetings.minutes.domain.attendance.roster_text import build_roster
+from app.meetings.minutes.domain.attendance.attendance_lists import build_roster
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.decision.paragraph_status import is_unread
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.meetings.minutes.domain.lifecycle.closing_sentence import closing_sentence
 from app.meetings.minutes.domain.locking import unconfirmed_defaults
-from app.meetings.minutes.domain.sentences import closing_sentence
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, label_to_anchor
 from app.meetings.minutes.queries import load_minutes
 from app.meetings.minutes.routes import FROM_LOCK, build_editor_url

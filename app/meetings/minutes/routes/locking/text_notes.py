@@ -13,7 +13,7 @@ from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.decision.decision_result import Clause
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.locking import text_checks
+from app.meetings.minutes.domain.locking import typed_text_checks
 from app.meetings.minutes.domain.signatures.officer_checks import find_elected_chair_not_leading
 from app.meetings.minutes.domain.terms import ChangeKind, ClauseSource, Outcome, label_to_anchor
 from app.meetings.minutes.forms.attendance import TO_THE_END
@@ -22,13 +22,14 @@ from app.meetings.minutes.routes import FROM_LOCK, build_editor_url
 
 def list_text_notes(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Note]:
     notes = [
-        _build_event_note(facts, paragraph, event) for event in text_checks.list_unrecorded_events(facts, paragraph)
+        _build_event_note(facts, paragraph, event)
+        for event in typed_text_checks.list_unrecorded_events(facts, paragraph)
     ]
     notes += [
         _build_outcome_note(facts, paragraph, clause, source)
-        for clause, source in text_checks.list_unrecorded_outcomes(compute_decision(facts, paragraph))
+        for clause, source in typed_text_checks.list_unrecorded_outcomes(compute_decision(facts, paragraph))
     ]
-    if leftovers := text_checks.list_leftovers(paragraph):
+    if leftovers := typed_text_checks.list_leftovers(paragraph):
         notes.append(_build_leftover_note(facts, paragraph, leftovers))
     if chair_note := build_chair_note(facts, paragraph, _get_return_args(paragraph)):
         notes.append(chair_note)
@@ -40,7 +41,7 @@ def _get_return_args(paragraph: ParagraphFacts) -> dict[str, Any]:
     return {} if paragraph.at_once else FROM_LOCK
 
 
-def _build_event_note(facts: MinutesFacts, paragraph: ParagraphFacts, event: text_checks.UnrecordedEvent) -> Note:
+def _build_event_note(facts: MinutesFacts, paragraph: ParagraphFacts, event: typed_text_checks.UnrecordedEvent) -> Note:
     names = join_words(person.name for person in event.people)
     first_id = event.people[0].id if event.people else None
     if event.kind is ChangeKind.RECUSED:

@@ -25,7 +25,7 @@ from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.sentences import agenda_clause, list_added_paragraphs
+from app.meetings.minutes.domain.standing_item_text import agenda_clause, list_added_paragraphs
 from app.meetings.minutes.forms import NewParagraphForm, ParagraphForm
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.policies import WRITE_MINUTES

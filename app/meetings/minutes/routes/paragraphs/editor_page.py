@@ -13,15 +13,15 @@ from app.kernel.http.web import ViewResponse
 from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import documents, routes
-from app.meetings.minutes.domain import sentences
-from app.meetings.minutes.domain.attendance import arrivals
+from app.meetings.minutes.domain import standing_item_text
+from app.meetings.minutes.domain.attendance import arrivals, attendance_sentences
 from app.meetings.minutes.domain.attendance.earlier_recusals import list_earlier_recusals
 from app.meetings.minutes.domain.attendance.presence import Attendee, has_recusal, was_ruled_not_recused
 from app.meetings.minutes.domain.decision import quick_outcomes
 from app.meetings.minutes.domain.decision.paragraph_status import ProgressMark, compute_progress_mark
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Severity
-from app.meetings.minutes.domain.voting.deliberation_text import list_acts
+from app.meetings.minutes.domain.voting.deliberation_context import list_acts
 from app.meetings.minutes.forms import NewParagraphForm
 from app.meetings.minutes.policies import FREEZE_MINUTES
 from app.meetings.minutes.routes.locking.problem_links import list_problem_links
@@ -129,7 +129,7 @@ def _has_changed_ruling(paragraph: ParagraphFacts) -> bool:
 
 def _build_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: bool) -> Row:
     elects_attesters = paragraph.standing is StandingPart.ATTESTERS and not paragraph.immediate_version
-    clause = sentences.attesters_clause([person.name for person in facts.attesters] or ["…"])
+    clause = standing_item_text.attesters_clause([person.name for person in facts.attesters] or ["…"])
     default_clauses = {clause} if facts.attesters else set(paragraph.proposal)
     naming_indexes = (index for index, text in enumerate(paragraph.clauses) if text in default_clauses)
     mark = ProgressMark("missing", "beslutet behöver rättas") if is_faulty else compute_progress_mark(facts, paragraph)
@@ -195,7 +195,7 @@ def _list_presence_notes(facts: MinutesFacts, person: Attendee, place: int) -> l
     if service and person.substitute:
         notes[f"för {service.replaces.name}" if service.replaces else "på vakant plats"] = True
     change_notes = (
-        sentences.describe_change(facts, change)
+        attendance_sentences.describe_change(facts, change)
         for change in person.changes
         if change.kind in _PRESENCE_CHANGE_KINDS or (change.question and change.first == place)
     )

@@ -25,7 +25,8 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.room.big_screen import build_wall, list_recused_names
 from app.meetings.minutes.domain.room.chair_script import SIDES, build_chair_prompt, may_undo
 from app.meetings.minutes.domain.terms import Outcome, Severity
-from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, list_acts
+from app.meetings.minutes.domain.voting.deliberation_context import list_acts
+from app.meetings.minutes.domain.voting.vote_checks import check_deliberation
 from app.meetings.minutes.forms import ParagraphForm
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries import minutes_facts

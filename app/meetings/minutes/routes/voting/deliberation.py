@@ -26,17 +26,14 @@ from app.meetings.minutes.domain.facts import (
 )
 from app.meetings.minutes.domain.terms import BallotKind, MotionKind, Severity
 from app.meetings.minutes.domain.voting import question_results, question_wording
-from app.meetings.minutes.domain.voting.ballots import OPEN_VOTE_RULE, compute_result
-from app.meetings.minutes.domain.voting.deliberation_text import (
-    ACT_WORDS,
-    Act,
+from app.meetings.minutes.domain.voting.ballot_results import OPEN_VOTE_RULE, compute_result
+from app.meetings.minutes.domain.voting.deliberation_context import ACT_WORDS, Act, describe_act, list_acts
+from app.meetings.minutes.domain.voting.majorities import list_ballot_voters
+from app.meetings.minutes.domain.voting.vote_checks import (
     check_deliberation,
-    describe_act,
     describe_tie_action,
-    list_acts,
     warn_of_missing_propositions,
 )
-from app.meetings.minutes.domain.voting.vote_count import list_ballot_voters
 from app.meetings.minutes.forms import deliberation as forms
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.routes.paragraphs.editor_page import render_in_paragraph

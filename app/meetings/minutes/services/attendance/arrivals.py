@@ -16,7 +16,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database.db import or_404
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.attendance import arrivals
+from app.meetings.minutes.domain.attendance import arrivals, substitutes
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import ChangeKind
 from app.meetings.minutes.models import AttendanceChange
@@ -109,7 +109,9 @@ def _seat_substitute(session: Session, meeting: Meeting, attendance_id: int, pla
         # This seats substitutes for the whole meeting, which is safe here since no earlier § is affected.
         roll_call.seat_substitutes(session, meeting, {attendance_id})
         facts = queries.load_minutes(session, meeting.id)
-    pair = arrivals.match_substitute_at(facts.table, place, attendance_id)  # for a seat that is still empty at this §
+    pair = substitutes.match_substitute_at(
+        facts.table, place, attendance_id
+    )  # for a seat that is still empty at this §
     if pair is None:
         return
     substitute, regular = pair

@@ -12,7 +12,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.db import or_404
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import terms
-from app.meetings.minutes.domain.attendance import roster_checks
+from app.meetings.minutes.domain.attendance import attendance_checks
 from app.meetings.minutes.domain.attendance.arrivals import list_repeats
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, list_services_during
 from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes
@@ -103,7 +103,7 @@ def _check_duty(session: Session, meeting: Meeting, row: Attendance, new_row: At
     facts = queries.load_minutes(session, meeting.id)
     person, change = or_404(facts.attendee(row.id)), to_change_fact(facts, new_row)
     verb = _DUTIES[new_row.kind]
-    away_places = roster_checks.list_places_away(facts.table, person, change)
+    away_places = attendance_checks.list_places_away(facts.table, person, change)
     if away_places:
         span = facts.spans(away_places)
         raise DomainError("attendance.duty_while_away", field="kind", name=person.name, does=verb, span=span)

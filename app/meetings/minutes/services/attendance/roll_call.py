@@ -13,7 +13,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain.summons.replies import ReplyAnswer
 from app.meetings.agenda.queries import ReplyRow
-from app.meetings.minutes.domain.attendance.roster_checks import match_substitutes, match_vacancies
+from app.meetings.minutes.domain.attendance.substitutes import match_substitutes, match_vacancies
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Attendance

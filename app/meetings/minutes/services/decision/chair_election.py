@@ -14,7 +14,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.decision.chair_election import digest_clause
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.voting.motions import election_clause
+from app.meetings.minutes.domain.voting.election_clause import election_clause
 from app.meetings.minutes.models import OfficeElection
 from app.meetings.minutes.services.decision.decision_clauses import add_clause
 

@@ -16,9 +16,8 @@ from app.meetings.agenda.domain.meeting.change_notices import Resumption
 from app.meetings.agenda.services.items.agenda import syncing_previous_minutes
 from app.meetings.agenda.services.meeting.planning import advance_calendar_sequence
 from app.meetings.agenda.services.meeting.resumption import announce_resumption
-from app.meetings.minutes.domain.decision import outcomes
 from app.meetings.minutes.domain.facts import Break
-from app.meetings.minutes.domain.lifecycle import adjournment_days
+from app.meetings.minutes.domain.lifecycle import adjournment_days, breaks
 from app.meetings.minutes.models import Adjournment, Minutes
 from app.meetings.minutes.queries import draft_rows
 from app.meetings.minutes.services.access import (
@@ -52,7 +51,7 @@ def adjourn(
 
 def _validate_adjournment(session: Session, meeting: Meeting, minutes: Minutes, adjournment: Adjournment) -> None:
     existing = draft_rows.list_adjournments(session, minutes.meeting_id)
-    error_code = outcomes.check_break(
+    error_code = breaks.check_break(
         meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on),
         _to_break(adjournment),
         ended=minutes.closed_at is not None,
@@ -72,7 +71,7 @@ def _to_break(row: Adjournment) -> Break:
 
 
 def _format_adjournment(row: Adjournment) -> str:
-    return outcomes.format_break(_to_break(row))
+    return breaks.format_break(_to_break(row))
 
 
 def remove_adjournment(session: Session, *, actor: Actor | None, meeting: Meeting, adjournment_id: int) -> None:

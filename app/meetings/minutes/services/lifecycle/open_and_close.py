@@ -19,11 +19,15 @@ from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
 from app.meetings.agenda.domain.meeting.hours import Hours
 from app.meetings.agenda.domain.meeting.states import MeetingEvent
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import sentences
+from app.meetings.minutes.domain import standing_item_text
 from app.meetings.minutes.domain.decision.decision_draft import draft_from_proposal
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.lifecycle import adjournment_days
-from app.meetings.minutes.domain.lifecycle.closing_sentence import place_closing
+from app.meetings.minutes.domain.lifecycle.closing_sentence import (
+    closing_sentence,
+    list_closing_wordings,
+    place_closing,
+)
 from app.meetings.minutes.models import Adjournment, DecisionClause, Minutes, Paragraph
 from app.meetings.minutes.queries import draft_rows, frozen_versions
 from app.meetings.minutes.queries.meeting_times import map_time_and_place
@@ -126,7 +130,7 @@ def _build_paragraph(item: AgendaItem, position: int, summoned_clauses: list[str
         heading=item.heading,
         case_id=item.case_id,
         presented_by=item.presenter,
-        background=sentences.OPENING if needs_opening_text else item.background,
+        background=standing_item_text.OPENING if needs_opening_text else item.background,
         from_proposal=True,
         draft=draft_from_proposal(proposal, ruling).to_json() if ruling else None,
         ruling=item.ruling,
@@ -214,7 +218,7 @@ def format_closing_sentence(meeting: Meeting, minutes: Minutes | MinutesFacts) -
     if minutes.closed_at is None:
         return ""
     hours = meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on)
-    return sentences.closing_sentence(minutes.closed_at, hours.other_day)
+    return closing_sentence(minutes.closed_at, hours.other_day)
 
 
 def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
@@ -230,7 +234,7 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
 def _rewrite_closing(session: Session, meeting: Meeting, old_sentence: str, new_sentence: str) -> None:
     """Replace the closing sentence in every § that has it and is not frozen by itself."""
     for row in queries.list_paragraphs(session, meeting.id):
-        for wording in sentences.list_closing_wordings(old_sentence):
+        for wording in list_closing_wordings(old_sentence):
             if wording in f"{row.background}\n{row.notes}" and not frozen_versions.has_immediate_version(
                 session, row.id
             ):

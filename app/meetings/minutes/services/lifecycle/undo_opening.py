@@ -27,8 +27,8 @@ from app.meetings.minutes.domain.attendance import recusal_text
 from app.meetings.minutes.domain.decision.outcomes import list_decided
 from app.meetings.minutes.domain.facts import NO_DELIBERATION, WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ATTESTED
-from app.meetings.minutes.domain.voting import deliberation_text, reservations
-from app.meetings.minutes.domain.voting.ballots import compute_result
+from app.meetings.minutes.domain.voting import reservations, statements
+from app.meetings.minutes.domain.voting.ballot_results import compute_result
 from app.meetings.minutes.domain.voting.motions import motion_sentences
 from app.meetings.minutes.queries import draft_rows
 from app.meetings.minutes.services import access
@@ -112,7 +112,7 @@ def _list_deliberation_texts(facts: MinutesFacts, paragraph: ParagraphFacts) -> 
         texts += [ballot.yes_means, ballot.no_means]
     texts += [compute_result(facts, place, ballot).sentence for ballot in deliberation.ballots]
     texts += reservations.reservation_sentences(facts, place)
-    texts += deliberation_text.statement_sentences(facts, place)
+    texts += statements.statement_sentences(facts, place)
     return [str(text) for text in texts if text]
 
 

@@ -21,7 +21,7 @@ from app.meetings.minutes import queries
 from app.meetings.minutes.domain.attendance.presence import has_recusal
 from app.meetings.minutes.domain.decision.decision import compute_decision
 from app.meetings.minutes.domain.decision.ruling_entry import with_ruling
-from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
+from app.meetings.minutes.domain.standing_item_text import APPROVE_AGENDA, agenda_clause, list_added_paragraphs
 from app.meetings.minutes.models import Paragraph, QuotedParagraph, UnsavedText
 from app.meetings.minutes.queries import draft_rows, minutes_facts
 from app.meetings.minutes.services.access import (

@@ -12,7 +12,7 @@ from app.meetings.agenda.domain.items import agenda
 from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_in_states
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain import sentences
+from app.meetings.minutes.domain import standing_item_text
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.signatures.officer_checks import changes_settled_duties
 from app.meetings.minutes.domain.terms import BOARD, ChangeKind
@@ -110,8 +110,10 @@ class _AttesterWording(NamedTuple):
         """Return the words for these people, and for the time and place of the minutes."""
         names = [row.person.name for row in attesters]
         return cls(
-            sentences.attesters_clause(names) if names else _PROPOSED,
-            sentences.attestation_sentence(minutes.attestation_place, minutes.attestation_on, minutes.attestation_time),
+            standing_item_text.attesters_clause(names) if names else _PROPOSED,
+            standing_item_text.attestation_sentence(
+                minutes.attestation_place, minutes.attestation_on, minutes.attestation_time
+            ),
         )
 
 
@@ -120,8 +122,8 @@ def follow_names(session: Session, _actor: Actor | None, old_names: Mapping[int,
     for meeting in list_meetings_in_states(session, WRITING_STATES):
         people = [row.person for row in draft_rows.list_attendances(session, meeting.id) if row.attests]
         if any(old_names.get(person.id, person.name) != person.name for person in people):
-            old = sentences.attesters_clause([old_names.get(person.id, person.name) for person in people])
-            new = sentences.attesters_clause([person.name for person in people])
+            old = standing_item_text.attesters_clause([old_names.get(person.id, person.name) for person in people])
+            new = standing_item_text.attesters_clause([person.name for person in people])
             _write_attesters(session, meeting, _AttesterWording(old, ""), _AttesterWording(new, ""))
 
 

@@ -36,12 +36,12 @@ from app.meetings.minutes.domain.facts import (
 )
 from app.meetings.minutes.domain.terms import BallotKind, Majority, MotionKind
 from app.meetings.minutes.domain.voting import (
-    ballots,
-    deliberation_text,
+    ballot_results,
+    deliberation_context,
+    majorities,
     motions,
     question_wording,
     reservations,
-    vote_count,
 )
 from app.meetings.minutes.domain.voting.question_results import find_standing, list_pending, question_of
 from app.meetings.minutes.services.access import (
@@ -152,7 +152,7 @@ class LockedParagraph:
             store_decision(session, self.paragraph)
 
     def _describe(self, act: ActFacts) -> tuple[str, str]:
-        return deliberation_text.ACT_WORDS[act.part], deliberation_text.describe_act(self.facts, self.place, act)
+        return deliberation_context.ACT_WORDS[act.part], deliberation_context.describe_act(self.facts, self.place, act)
 
     def move_act(self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int) -> None:
         """Move an act ``step`` places; does nothing if it is gone or cannot go further.
@@ -260,7 +260,7 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
     """
     is_election = ballot.kind is BallotKind.ELECTION
     cleaned = _clean_election_ballot(ballot) if is_election else _clean_question_ballot(facts.at(place), ballot)
-    ineligible_names = [person.name for person in ballots.list_ineligible_voters(facts, place, cleaned)]
+    ineligible_names = [person.name for person in ballot_results.list_ineligible_voters(facts, place, cleaned)]
     if ineligible_names:
         raise DomainError("ballot.not_serving", name=join_words(ineligible_names))
     # Refuse votes by people of another meeting.
@@ -268,9 +268,9 @@ def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Bal
         raise DomainError("ballot.not_serving", name=_UNKNOWN_PERSON)
     if cleaned.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
-    if ballots.has_too_many_votes(facts, place, cleaned):
-        raise DomainError("ballot.too_many", number=vote_count.count_voters(facts, place, cleaned))
-    if ballots.chair_abstains_at_tie(facts, place, cleaned):
+    if ballot_results.has_too_many_votes(facts, place, cleaned):
+        raise DomainError("ballot.too_many", number=majorities.count_voters(facts, place, cleaned))
+    if ballot_results.chair_abstains_at_tie(facts, place, cleaned):
         raise DomainError("ballot.chair_abstains")  # rule K1
     return _clean_tie_breakers(facts, place, cleaned)
 
@@ -319,7 +319,7 @@ def _clean_election_ballot(ballot: BallotFacts) -> BallotFacts:
 
 def _clean_tie_breakers(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
     """Keep a casting vote and a lot only where the votes are equal (rule F14)."""
-    outcome = ballots.compute_result(facts, place, ballot)
+    outcome = ballot_results.compute_result(facts, place, ballot)
     if not outcome.tie:
         return replace(ballot, casting=None, lot_fell_on="")
     if ballot.lot_fell_on and ballot.lot_fell_on not in outcome.tied:
@@ -556,7 +556,7 @@ def set_not_taking_part(
     added_ids = marked_ids - set(deliberation.not_taking_part)
     serving = locked.facts.table.servers(locked.place, "")
     _require_eligible("deliberating.not_serving", "people", locked.facts, added_ids, serving)
-    on_substance = (ballot for ballot in deliberation.ballots if not vote_count.is_about_postponing(ballot))
+    on_substance = (ballot for ballot in deliberation.ballots if not majorities.is_about_postponing(ballot))
     voter_ids = {attendee_id for ballot in on_substance for attendee_id, _ in ballot.votes}
     dissenter_ids = {dissent.attendee_id for dissent in deliberation.dissents}
     dissenter_ids -= reservations.list_beaten_postponers(locked.facts, locked.place)

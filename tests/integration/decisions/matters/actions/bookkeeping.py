@@ -4,13 +4,13 @@ from datetime import date, timedelta
 
 from app.devtools.demo.reporting import invented
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestState
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestState
 from app.funding.payments.models import Payment
 from app.funding.payments.services import adjustments
 from app.funding.payments.services import requests as request_services
 from app.funding.reports import services as reports
-from app.funding.reports.domain import ReportState
+from app.funding.reports.domain.periods import ReportState
 from app.funding.reports.queries.schedules import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock

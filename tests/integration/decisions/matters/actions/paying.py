@@ -13,8 +13,8 @@ from app.funding.applications.domain.states import ApplicationEvent, Application
 from app.funding.applications.models import Application
 from app.funding.applications.services import advance_application
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestContent, RequestState
 from app.funding.payments.services import adjustments
 from app.funding.payments.services import requests as request_services
 from app.funding.payments.services.confirmations import confirm_as_shown

@@ -9,8 +9,8 @@ from app.funding.agreements.queries import find_agreement
 from app.funding.agreements.queries.in_force import find_in_force
 from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries
-from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
+from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import adjustments, confirmations, moves, requests
 from app.funding.reports import services as reports
 from app.funding.reports.domain.acceptance import Refusal

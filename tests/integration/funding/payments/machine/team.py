@@ -7,7 +7,7 @@ from datetime import date, timedelta
 from app.association.register.services.cases import open_case
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
-from app.finance.books.domain import AccountChart
+from app.finance.books.domain.states import AccountChart
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiatives
 from app.funding.payments import queries

@@ -19,6 +19,7 @@ from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.finance.ledger.queries import read_outlook
+from app.finance.statements.domain import PaperKind
 from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, questions
@@ -37,7 +38,6 @@ from app.meetings.agenda.services.items import agenda
 from app.meetings.corrections.models import CorrectionProposal
 from app.meetings.minutes.queries import find_current_version
 from app.meetings.minutes.services.locking import minutes_lock
-from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import drafts as draft_services
 from tests.browser import samples
 from tests.factories import saved_mail as messages

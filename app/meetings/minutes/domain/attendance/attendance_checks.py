@@ -1,12 +1,12 @@
 """Checks on attendance before the minutes are frozen (rules F16, K12, ATT). Pure."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 
 from app.meetings.minutes.domain.attendance.arrivals import is_attending, list_repeats
+from app.meetings.minutes.domain.attendance.attendance_sentences import describe_change, list_remote_attendees
 from app.meetings.minutes.domain.attendance.presence import Attendee, Change, Presence, PresenceTable, has_recusal
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, format_question_suffix
-from app.meetings.minutes.domain.sentences import describe_change, list_remote_attendees
 from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Mode, Problem, Severity
 
 _DUTIES = {
@@ -152,47 +152,3 @@ def check_contradictions(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iter
             if is_away or change in repeats:
                 sentence = f"”{describe_change(facts, change)}” strider mot närvaron för {person.name}. Rätta närvaron."
                 yield replace(paragraph.problem("contradicts", sentence, FixLocation.ATTENDANCE), attendee_id=person.id)
-
-
-def match_substitutes(table: PresenceTable, changed_ids: Container[int]) -> dict[int, int]:
-    """Pair free substitutes with missing regulars of their own organisation (rule SUB).
-
-    Only pairs with somebody whose presence has just changed are made, so that an earlier choice to
-    leave a seat empty is kept. Returns the regular's id for each substitute's id.
-    """
-    attending = [p for p in table.attendees if p.substitute and table.ever_present(p)]
-    replaced_ids = {p.replaces_id for p in attending} | {change.replaces_id for p in attending for change in p.changes}
-    missing = [
-        p
-        for p in table.attendees
-        if p.seated
-        and p.id not in replaced_ids
-        and any(table.presence_of(p, place) is Presence.AWAY and not has_recusal(p, place) for place in table.every)
-    ]
-    pairs: dict[int, int] = {}
-    for substitute in sorted(attending, key=lambda p: p.position):
-        organisation_id = substitute.member_organisation_id
-        if organisation_id is None or substitute.replaces_id or table.places_served(substitute):
-            continue
-        for regular in missing:
-            just_changed = substitute.id in changed_ids or regular.id in changed_ids
-            if just_changed and regular.member_organisation_id == organisation_id:
-                pairs[substitute.id] = regular.id
-                missing.remove(regular)
-                break
-    return pairs
-
-
-def match_vacancies(facts: MinutesFacts, changed_ids: Container[int], taken_ids: Container[int]) -> list[int]:
-    """Return the free substitutes who have just come, and whose own member has a vacant seat (rule SUB)."""
-    table = facts.table
-    vacant = list(facts.vacant_member_ids[: table.vacant])
-    attending = sorted((p for p in table.attendees if p.substitute and table.ever_present(p)), key=lambda p: p.position)
-    serving = [p for p in attending if any(c.kind is ChangeKind.SERVING and c.replaces_id is None for c in p.changes)]
-    free = [p for p in attending if p.id in changed_ids and p.id not in taken_ids and not table.places_served(p)]
-    matched = []
-    for person in (*serving, *(p for p in free if p not in serving)):
-        if person.member_organisation_id in vacant:
-            vacant.remove(person.member_organisation_id)
-            matched.append(person)
-    return [person.id for person in matched if person not in serving][: max(0, table.vacant - len(serving))]

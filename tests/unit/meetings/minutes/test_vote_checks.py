@@ -15,8 +15,9 @@ from app.meetings.minutes.domain.facts import (
     StatementFacts,
 )
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, MotionKind, Severity, StatementKind
-from app.meetings.minutes.domain.voting.deliberation_text import check_deliberation, describe_act, list_acts
+from app.meetings.minutes.domain.voting.deliberation_context import describe_act, list_acts
 from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
+from app.meetings.minutes.domain.voting.vote_checks import check_deliberation
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,

@@ -13,7 +13,7 @@ from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority
 from app.meetings.minutes.domain.voting import motions, question_results, question_wording
-from app.meetings.minutes.domain.voting.vote_count import (
+from app.meetings.minutes.domain.voting.majorities import (
     compute_required_yes,
     count_choices,
     count_voters,

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, Deliberation, MinutesFacts
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
-from app.meetings.minutes.domain.voting.ballots import (
+from app.meetings.minutes.domain.voting.ballot_results import (
     abstention_sentences,
     chair_abstains_at_tie,
     compute_result,
@@ -19,8 +19,8 @@ from app.meetings.minutes.domain.voting.ballots import (
     list_vote_rows,
     not_taking_part_sentences,
 )
+from app.meetings.minutes.domain.voting.majorities import list_voters
 from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
-from app.meetings.minutes.domain.voting.vote_count import list_voters
 from tests.unit.meetings.minutes.people import (
     AKE,
     ANNELI,

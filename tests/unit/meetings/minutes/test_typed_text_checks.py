@@ -4,7 +4,7 @@ import pytest
 
 from app.meetings.agenda.domain.items.agenda import StandingPart
 from app.meetings.minutes.domain.decision.decision import compute_decision
-from app.meetings.minutes.domain.locking.text_checks import list_unrecorded_events, list_unrecorded_outcomes
+from app.meetings.minutes.domain.locking.typed_text_checks import list_unrecorded_events, list_unrecorded_outcomes
 from app.meetings.minutes.domain.terms import ChangeKind, ClauseSource
 from tests.unit.meetings.minutes.people import KARIN, VICE, board, change, minutes, paragraph, person
 
