@@ -7,14 +7,8 @@ from typing import Any, Self
 from wtforms import BooleanField, RadioField, SearchField, SelectField
 from wtforms.validators import DataRequired, ValidationError
 
-from app.association.register.domain.records import (
-    DIRECTION_WORDS,
-    PROVISION_HELP,
-    STATE_WORDS,
-    CaseState,
-    RecordDirection,
-    RecordFacts,
-)
+from app.association.register.domain import records
+from app.association.register.domain.records import CaseState, RecordDirection, RecordFacts
 from app.association.register.models import Case, Record
 from app.association.register.queries import CaseChoice, CaseFilter
 from app.kernel.core import clock
@@ -46,7 +40,7 @@ class FilterForm(Form):
         "Status",
         choices={
             "": "Alla",
-            **{str(state): word for state, word in STATE_WORDS.items()},
+            **{str(state): word for state, word in records.STATE_WORDS.items()},
             _LATE: "Sent registrerade",
             OF_MEETINGS: "Mötesärenden",
         },
@@ -95,7 +89,7 @@ class RecordFactsForm(Form):
 
     direction = RadioField(
         "Vilken typ av handling är det?",
-        choices={str(value): word for value, word in DIRECTION_WORDS.items()},
+        choices={str(value): word for value, word in records.DIRECTION_WORDS.items()},
         default=str(RecordDirection.IN),
     )
     dated = DateField("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")
@@ -172,7 +166,7 @@ class FilingForm(RecordFactsForm):
 
     case_id = SelectField("Ärende", coerce=_parse_optional_int, widget=LongSelect())
     without_mark = BooleanField("Diarieför utan att sekretessmarkeringen följer med")
-    provision = TextField("Bestämmelse", description=PROVISION_HELP)
+    provision = TextField("Bestämmelse", description=records.PROVISION_HELP)
     deed = RadioField("Är meddelandet ett svar som ska registreras?", default="", validate_choice=False)
 
     @classmethod
@@ -213,7 +207,7 @@ class MarkForm(InlineConflictForm):
     """A confidentiality mark: provision, day, authority (rule O3)."""
 
     provision = TextField(
-        "Bestämmelse", "Ange vilken bestämmelse som sekretessen stöder sig på.", description=PROVISION_HELP
+        "Bestämmelse", "Ange vilken bestämmelse som sekretessen stöder sig på.", description=records.PROVISION_HELP
     )
     authority = TextField(
         "Myndighet",

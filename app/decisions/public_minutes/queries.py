@@ -15,17 +15,9 @@ from app.association.register import queries as register
 from app.association.register.domain.matters import DecisionCited
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.matters.queries.appeals import has_meeting_appeals
-from app.decisions.public_minutes.domain import attendees
+from app.decisions.public_minutes.domain import attendees, findings
 from app.decisions.public_minutes.domain.copies import Copy
-from app.decisions.public_minutes.domain.findings import (
-    MASK,
-    Decision,
-    Kind,
-    MarkedName,
-    ParagraphGround,
-    Passage,
-    Verdict,
-)
+from app.decisions.public_minutes.domain.findings import Decision, Kind, MarkedName, ParagraphGround, Passage, Verdict
 from app.decisions.public_minutes.domain.masking import find_names
 from app.decisions.public_minutes.domain.public_text import Data, Formality, iter_texts, list_substantive_clauses
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion, is_own_mask
@@ -249,7 +241,7 @@ def list_paragraphs_mentioning(session: Session, case_number: str, today: date) 
             (minutes, paragraph["nummer"])
             for place, paragraph in enumerate(minutes.data["paragrafer"])
             if place in places or paragraph["dnr"] in numbers
-            if not MASK.fullmatch(paragraph["rubrik"])  # the whole § is masked already
+            if not findings.MASK.fullmatch(paragraph["rubrik"])  # the whole § is masked already
         ]
     return mentions
 

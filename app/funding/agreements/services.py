@@ -21,13 +21,8 @@ from app.documents.files.domain import SCAN_TYPES
 from app.documents.signed_papers.services import CheckedScan, accept_scan
 from app.funding.agreements import documents as agreement_documents
 from app.funding.agreements import queries
-from app.funding.agreements.domain.states import (
-    AGREEMENT_MACHINE,
-    AgreementEvent,
-    AgreementState,
-    ReturnedCopy,
-    SignedBy,
-)
+from app.funding.agreements.domain import states
+from app.funding.agreements.domain.states import AgreementEvent, AgreementState, ReturnedCopy, SignedBy
 from app.funding.agreements.domain.terms import PlannedReport, SignedAgreement, Terms, follow_ruling
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.agreements.queries import by_letter, drafts, report_plans
@@ -204,7 +199,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     """
     agreement = db.or_404(queries.find_agreement(session, application_id))
     application = agreement.application
-    AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.OFFER, None)
+    states.AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.OFFER, None)
     require_no_doubt(session, application.id)
     terms = drafts.get_draft_terms(session, application, agreement)
     for error in drafts.list_open_points(session, application, terms):
@@ -345,7 +340,7 @@ def _notify_offer_recalled(session: Session, application: Application, *, new_on
 def hand_in_agreement(session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes) -> None:
     """Register the copy that the owner has signed. It takes effect only when the office confirms it (rule AGR)."""
     agreement = db.or_404(queries.find_agreement(session, application_id))
-    AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
+    states.AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
     application = agreement.application
     agreement.signed_file = file = _store_signed_copy(session, actor, application, filename, content)
     label = "Överenskommelse, undertecknad av insatsägaren"
@@ -423,7 +418,7 @@ def sign_agreement(
     """
     agreement = db.or_404(queries.find_agreement(session, application_id))
     application = agreement.application
-    AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
+    states.AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
     require_no_doubt(session, application.id)
     _validate_signing_date(application, signed_on)
     if minutes.has_locked_ruling(session, [application.case_id]):
@@ -551,7 +546,7 @@ def _apply_event(
     session: Session, actor: Actor | None, agreement: Agreement, event: AgreementEvent, log_suffix: str, log_text: str
 ) -> None:
     """Apply an event to the agreement's state, and log it on the application too."""
-    audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, agreement, event, log_text)
+    audit_log.Transitioner(states.AGREEMENT_MACHINE)(session, actor, agreement, event, log_text)
     if event is not AgreementEvent.SIGN:  # what was handed in is of a wording that no longer stands
         agreement.signed_file = None
     services.record_audit(session, actor, agreement.application, f"agreement_{log_suffix}", log_text)

@@ -20,13 +20,9 @@ from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.applications import queries
+from app.funding.applications.domain import states
 from app.funding.applications.domain.access import PART_WORDS, WriterPart
-from app.funding.applications.domain.states import (
-    APPLICATION_MACHINE,
-    COMPLETION_MACHINE,
-    ApplicationEvent,
-    ApplicationFacts,
-)
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationFacts
 from app.funding.applications.models import Application, ApplicationFile, Collaborator
 from app.funding.applications.notifications import build_application_path
 from app.funding.applications.queries import get_case_id
@@ -43,8 +39,8 @@ if TYPE_CHECKING:
 
 
 record_audit = audit_log.Recorder("application")
-_transition = audit_log.Transitioner(APPLICATION_MACHINE)
-advance_request = audit_log.Transitioner(COMPLETION_MACHINE)
+_transition = audit_log.Transitioner(states.APPLICATION_MACHINE)
+advance_request = audit_log.Transitioner(states.COMPLETION_MACHINE)
 
 
 def advance_application(

@@ -26,14 +26,9 @@ from app.meetings.agenda.queries import AnnexRow, ItemRow
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.queries.meeting.meetings import Convened, Convenee
 from app.meetings.agenda.queries.meeting.time_and_place import get_present_occasion, map_last_notified
-from app.meetings.agenda.queries.summons import deliveries
+from app.meetings.agenda.queries.summons import deliveries, sent_papers
 from app.meetings.agenda.queries.summons.guests import find_convener
-from app.meetings.agenda.queries.summons.sent_papers import (
-    WITHDRAWN_SENTENCE,
-    find_sent_context_json,
-    format_time_and_place,
-    withdrawn_cases,
-)
+from app.meetings.agenda.queries.summons.sent_papers import WITHDRAWN_SENTENCE
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Association
@@ -73,7 +68,7 @@ def build_summons_context(
         "rubrik": f"Kallelse till {format_genitive(format_mid_sentence(body.name))} sammanträde",
         "reviderad": "",
         "andringar": [],
-        "tid": format_time_and_place(meeting),
+        "tid": sent_papers.format_time_and_place(meeting),
         "sammankallande": format_convener(session, meeting, association),
         "forhinder": _describe_how_to_decline(association),
         **_build_convened_columns(deliveries.load_convened(session, meeting)),
@@ -94,7 +89,7 @@ def build_summons_context(
         context["reviderad"] = f"Reviderad {today}"
         told_context = {**previous_context, "tid": _add_undone_notices(session, meeting, previous_context["tid"])}
         gone = {item["dnr"] for item in previous_context["arenden"]} - {"", *(item.case_number for item in items)}
-        withdrawn = withdrawn_cases(session, gone) if gone else {}
+        withdrawn = sent_papers.withdrawn_cases(session, gone) if gone else {}
         reasons = {number: WITHDRAWN_SENTENCE for number in withdrawn if withdrawn[number]}
         context["andringar"] = revision_text.describe_changes(
             told_context, leaving_context, reasons, is_old_secret=is_old_secret
@@ -163,7 +158,7 @@ def compute_changes_since_summons(
     """
     if meeting.state is not MeetingState.SUMMONED:
         return ChangesSinceSummons({}, ())
-    summons_json = summons_json or find_sent_context_json(session, meeting.id)
+    summons_json = summons_json or sent_papers.find_sent_context_json(session, meeting.id)
     if not summons_json:
         return ChangesSinceSummons({}, ())
     sent_context, current_context = (

@@ -6,15 +6,10 @@ from dataclasses import dataclass, fields, replace
 from datetime import date, timedelta
 from typing import Any, NamedTuple, Self
 
-from app.association.organisation.domain import agreement_clauses
+from app.association.organisation.domain import agreement_clauses, number_patterns
 from app.association.organisation.domain.bodies import strip_abbreviation
 from app.association.organisation.domain.grant_terms import USUAL_FINAL_REPORT_DAYS, USUAL_REPORT_DATES
-from app.association.organisation.domain.number_patterns import (
-    BodyPattern,
-    find_body_pattern,
-    format_pattern_for_display,
-    parse_typed_pattern,
-)
+from app.association.organisation.domain.number_patterns import BodyPattern
 
 MAX_TERM_YEARS = 4  # rule F11
 _ELECTION_YEAR = 2018  # of any general election; terms are counted from it
@@ -97,7 +92,7 @@ class Charter:
 
     def get_paragraph_pattern(self, body_id: int, year: int) -> str:
         """Return a body's § number pattern for a year; its own takes precedence (rule NUM)."""
-        body_pattern = find_body_pattern(self.paragraph_patterns, body_id, year)
+        body_pattern = number_patterns.find_body_pattern(self.paragraph_patterns, body_id, year)
         return body_pattern.pattern if body_pattern else self.paragraph_pattern
 
     @property
@@ -163,8 +158,8 @@ def to_display_patterns(charter: Charter) -> Charter:
     """Return the settings with their patterns as people write them."""
     return replace(
         charter,
-        paragraph_pattern=format_pattern_for_display(charter.paragraph_pattern),
-        case_pattern=format_pattern_for_display(charter.case_pattern),
+        paragraph_pattern=number_patterns.format_pattern_for_display(charter.paragraph_pattern),
+        case_pattern=number_patterns.format_pattern_for_display(charter.case_pattern),
     )
 
 
@@ -172,6 +167,6 @@ def to_stored_patterns(charter: Charter) -> Charter:
     """Return the settings with their patterns converted to the stored form."""
     return replace(
         charter,
-        paragraph_pattern=parse_typed_pattern(charter.paragraph_pattern),
-        case_pattern=parse_typed_pattern(charter.case_pattern, "serial"),
+        paragraph_pattern=number_patterns.parse_typed_pattern(charter.paragraph_pattern),
+        case_pattern=number_patterns.parse_typed_pattern(charter.case_pattern, "serial"),
     )

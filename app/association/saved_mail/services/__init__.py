@@ -12,13 +12,8 @@ from app.association.bounces import services as bounces
 from app.association.organisation import queries as organisation
 from app.association.personal_links.services import replace_returned_links
 from app.association.register import queries as register_queries
-from app.association.register.domain.records import (
-    Confidentiality,
-    RecordDirection,
-    RecordFacts,
-    check_record,
-    propose_heading,
-)
+from app.association.register.domain import records
+from app.association.register.domain.records import Confidentiality, RecordDirection, RecordFacts
 from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
@@ -124,11 +119,11 @@ def register_facts(
     ``without_mark`` declines a relative's mark. A ``provision`` marks the record, and a new case, in its place.
     """
     is_new_case = case_id is None
-    check_record(facts, today=clock.today())
+    records.check_record(facts, today=clock.today())
     if case_id is None:
         counterpart = "" if facts.direction is RecordDirection.INTERNAL else facts.counterpart
         responsible_id = actor.person_id if actor else None
-        heading = propose_heading(facts)
+        heading = records.propose_heading(facts)
         case = register_cases.open_case(
             session, actor=actor, heading=heading, counterpart=counterpart, responsible_id=responsible_id
         )

@@ -16,19 +16,8 @@ from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.forms import PARTS, ApproveFindingsForm, ReturnForm, build_agreement_form, find_part
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import by_letter, drafts, in_force
-from app.funding.agreements.routes import notes
-from app.funding.agreements.routes.page_helpers import (
-    AGREEMENT,
-    RELEASE,
-    approve_findings,
-    check_send,
-    describe_paper,
-    describe_secrecy,
-    download_preview,
-    get_agreement_or_404,
-    list_mail_states,
-    list_unapproved_findings,
-)
+from app.funding.agreements.routes import notes, page_helpers
+from app.funding.agreements.routes.page_helpers import AGREEMENT, RELEASE
 from app.funding.agreements.routes.with_letter import find_unsent_letter
 from app.funding.applications import documents, notifications, routes
 from app.funding.applications.domain import call_form
@@ -89,7 +78,7 @@ def agreement(application: Application, _: Access) -> ViewResponse:
             return _offer_what_was_saved(application, shown_version)
         return routes.redirect_to_page("applications.agreement", application.id, "Överenskommelsen är sparad.")
     recipients = notifications.list_agreement_recipients(session, application)
-    unapproved_findings = list_unapproved_findings(application, context)
+    unapproved_findings = page_helpers.list_unapproved_findings(application, context)
     effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     only_names_are_left = {find_part(point.field) for point in open_points} == set(form.parts) == {"underskrifter"}
     margin_notes = [] if form.is_submitted() else notes.list_blocking_notes(open_points)
@@ -117,9 +106,9 @@ def agreement(application: Application, _: Access) -> ViewResponse:
         clauses=list_own_clauses(session, *effect) if effect else (),
         inside=unapproved_findings,
         recipients=recipients,
-        send_check=check_send(recipients, is_held_back=bool(unapproved_findings)),
+        send_check=page_helpers.check_send(recipients, is_held_back=bool(unapproved_findings)),
         approval_form=ApproveFindingsForm(formdata=None),
-        **describe_secrecy(application),
+        **page_helpers.describe_secrecy(application),
     )
 
 
@@ -156,7 +145,7 @@ def _render_read_page(application: Application, agreement: Agreement, form: Retu
     if agreement.state is AgreementState.OFFERED and agreement.file_version:
         created_at = agreement.file_version.created_at
         offered_at = queries.find_offered_at(db.session(), agreement)
-        mail_states = list_mail_states(application, created_at, offered_at or created_at)
+        mail_states = page_helpers.list_mail_states(application, created_at, offered_at or created_at)
     form = form or ReturnForm(formdata=None, version=agreement.version_id)
     return form.render(
         "funding/agreements/agreement_read.html",
@@ -171,8 +160,8 @@ def _render_read_page(application: Application, agreement: Agreement, form: Retu
         revision_cause=ruling_queries.get_cause_since_signing(db.session(), application.id),
         states=AgreementState,
         initiative=initiative,
-        **describe_paper(agreement),
-        **describe_secrecy(application),
+        **page_helpers.describe_paper(agreement),
+        **page_helpers.describe_secrecy(application),
     )
 
 
@@ -198,7 +187,7 @@ def agreement_step(application: Application, _: Access) -> ViewResponse:
     if action == "return":
         return _return_copy(application)
     if action == RELEASE:
-        approve_findings(application, _get_context_or_404(application))
+        page_helpers.approve_findings(application, _get_context_or_404(application))
         return routes.redirect_to_page("applications.agreement", application.id)
     if action not in _STEPS:
         raise NotFound
@@ -293,7 +282,7 @@ def _take_step(application: Application, action: str) -> ViewResponse:
 
 
 def _return_copy(application: Application) -> ViewResponse:
-    agreement = get_agreement_or_404(application)
+    agreement = page_helpers.get_agreement_or_404(application)
     if not agreement.is_handed_in:
         flash(format_error(DomainError("agreement.not_handed_in")), "warning")
         return routes.redirect_to_page("applications.agreement", application.id)
@@ -307,7 +296,7 @@ def _return_copy(application: Application) -> ViewResponse:
 @routes.application_view(f"{AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
 def give_up_agreement(application: Application, _: Access) -> ViewResponse:
     """Ask for confirmation, then void the unsigned agreement."""
-    agreement = get_agreement_or_404(application)
+    agreement = page_helpers.get_agreement_or_404(application)
     if agreement.state is AgreementState.SIGNED:
         return routes.redirect_to_page("applications.agreement", application.id)
     if request.method == "GET":
@@ -326,4 +315,4 @@ def agreement_document(application: Application, access: Access) -> ViewResponse
     agreement = queries.find_agreement(db.session(), application.id)
     if agreement and agreement.state is not AgreementState.DRAFT and agreement.file_version is not None:
         return routes.download_file_or_404(agreement.file_version)
-    return download_preview(access, kinds.OVERENSKOMMELSE, _get_context_or_404(application))
+    return page_helpers.download_preview(access, kinds.OVERENSKOMMELSE, _get_context_or_404(application))

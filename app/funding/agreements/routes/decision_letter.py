@@ -9,14 +9,8 @@ from app.documents import kinds
 from app.funding.agreements import queries, services
 from app.funding.agreements.forms import ApproveFindingsForm, LetterForm
 from app.funding.agreements.queries import by_letter
-from app.funding.agreements.routes import notes
-from app.funding.agreements.routes.page_helpers import (
-    RELEASE,
-    approve_findings,
-    download_preview,
-    list_mail_states,
-    list_unapproved_findings,
-)
+from app.funding.agreements.routes import notes, page_helpers
+from app.funding.agreements.routes.page_helpers import RELEASE
 from app.funding.applications import documents, notifications, routes
 from app.funding.applications.domain.access import Access
 from app.funding.applications.models import Application
@@ -42,7 +36,7 @@ def letter(application: Application, _: Access) -> ViewResponse:
     """Show an application's decision letter; on POST, send it or approve its findings."""
     session = db.session()
     if request.form.get("do") == RELEASE:
-        approve_findings(application, _get_letter_or_404(application)[1])
+        page_helpers.approve_findings(application, _get_letter_or_404(application)[1])
         return routes.redirect_to_page("applications.letter", application.id)
     decision, context = _get_letter_or_404(application)
     sent_letter, version = (ruling_queries.find_letter(session, decision.id), edit_conflicts.content_version(context))
@@ -58,14 +52,14 @@ def letter(application: Application, _: Access) -> ViewResponse:
         outcome = f" och skickat till {sent_to}." if sent_to and settings.settings().smtp_host else "."
         message = routes.message_if_emailed(application, f"Beslutsmeddelandet är registrerat{outcome}")
         return routes.redirect_to_page("applications.letter", application.id, message)
-    unapproved_findings = list_unapproved_findings(application, context)
+    unapproved_findings = page_helpers.list_unapproved_findings(application, context)
     is_secret = notifications.is_secret(session, application)
     is_withheld = is_secret or bool(unapproved_findings)
     recipients, by_post = notifications.split_by_delivery(session, application, is_withheld=is_withheld)
     states: set[MailState] = set()
     if sent_letter:
         created_at = sent_letter.file_version.created_at
-        states = list_mail_states(application, created_at, sent_letter.sent_at or created_at)
+        states = page_helpers.list_mail_states(application, created_at, sent_letter.sent_at or created_at)
         by_post = [row for row in by_post if row.email not in sent_letter.sent_to.split(", ")]
     return form.render(
         "funding/agreements/letter.html",
@@ -116,4 +110,4 @@ def letter_document(application: Application, access: Access) -> ViewResponse:
     sent_letter = ruling_queries.find_letter(db.session(), decision.id)
     if sent_letter is not None:
         return routes.download_file_or_404(sent_letter.file_version)
-    return download_preview(access, kinds.BESLUTSMEDDELANDE, context)
+    return page_helpers.download_preview(access, kinds.BESLUTSMEDDELANDE, context)

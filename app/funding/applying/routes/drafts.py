@@ -15,12 +15,7 @@ from app.funding.applications import routes as application_routes
 from app.funding.applications.domain import answer_diff, call_form, concurrent_edits, error_messages
 from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.budget import describe_imbalance
-from app.funding.applications.domain.call_form import (
-    FILES,
-    TailoredForm,
-    list_requested_attachments,
-    narrow_form_to_answers,
-)
+from app.funding.applications.domain.call_form import FILES, TailoredForm
 from app.funding.applications.domain.form import BUDGET, Answers, FieldType, Section
 from app.funding.applications.domain.grant_changes import AMOUNTS, Change, get_amount_field_name, sum_by_year
 from app.funding.applications.forms.rows import rebuild_form_after_row_action
@@ -197,7 +192,7 @@ def save_section(application_id: int, key: str) -> ViewResponse:
 
 def _get_narrowed_form(application: Application, rows: Rows) -> TailoredForm:
     """Return the application's form, without participant questions if it is structural."""
-    return narrow_form_to_answers(application.form, {key: row.content for key, row in rows.items()})
+    return call_form.narrow_form_to_answers(application.form, {key: row.content for key, row in rows.items()})
 
 
 def _get_section_answers(rows: Rows, key: str) -> Answers:
@@ -289,7 +284,7 @@ _FILE = f"{_FILES}/<int:file_id>"
 def files(application: Application, access: Access) -> ViewResponse:
     """Show the attachments and the upload form."""
     return _render_files_page(
-        application, access, AttachmentForm.for_requested(list_requested_attachments(application.form))
+        application, access, AttachmentForm.for_requested(call_form.list_requested_attachments(application.form))
     )
 
 
@@ -299,7 +294,7 @@ def add_files(application_id: int) -> ViewResponse:
     """Attach several uploaded files, either all of them or none."""
     application, access = application_routes.get_application_or_404(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
-    form = AttachmentForm.for_requested(list_requested_attachments(application.form))
+    form = AttachmentForm.for_requested(call_form.list_requested_attachments(application.form))
     if (
         form.validate_on_submit()
         and _validate_uploads(form)
@@ -376,7 +371,7 @@ def _render_files_page(application: Application, access: Access, form: Attachmen
     return form.render(
         "funding/applying/files.html",
         files=application_queries.list_attachments(session, application.id),
-        requested_attachments=list_requested_attachments(application.form),
+        requested_attachments=call_form.list_requested_attachments(application.form),
         may_write=access.can_edit_page(FILES) and require_actor().may(WRITE_APPLICATION, access),
         **navigation.build_page_context(FILES),
     )

@@ -14,35 +14,16 @@ from app.documents.files.domain import choose_annex_title
 from app.funding.agreements.queries import in_force
 from app.funding.applications import models, services
 from app.funding.applications import queries as application_queries
+from app.funding.applications.domain import call_form, grant_changes, states
 from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.domain.answers import list_personal_numbers, parse_answers
 from app.funding.applications.domain.budget import read_budget
-from app.funding.applications.domain.call_form import (
-    FILES,
-    FormPreset,
-    TailoredForm,
-    build_preset_form,
-    find_section,
-    serialize_form,
-)
+from app.funding.applications.domain.call_form import FILES, FormPreset, TailoredForm
 from app.funding.applications.domain.concurrent_edits import ConflictRow, build_conflict_rows, merge_answers
 from app.funding.applications.domain.error_messages import AnswersRefused
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
-from app.funding.applications.domain.grant_changes import (
-    AMOUNTS,
-    OWNER_PAGES,
-    Change,
-    build_initial_amounts,
-    compute_requested_grant,
-    sum_applied_by_year,
-)
-from app.funding.applications.domain.states import (
-    GRANTED,
-    INHERITING,
-    ApplicationKind,
-    ApplicationState,
-    InitiativeDirection,
-)
+from app.funding.applications.domain.grant_changes import AMOUNTS, OWNER_PAGES, Change
+from app.funding.applications.domain.states import ApplicationKind, ApplicationState, InitiativeDirection
 from app.funding.applications.models import Application, ApplicationPlace, ApplicationSection, AppliedYear
 from app.funding.applications.queries import calls
 from app.funding.applications.services import (
@@ -97,7 +78,7 @@ def create_draft(
     """
     _enforce_draft_limits(session, actor)
     earlier = application_queries.get_application(session, extends_id) if extends_id is not None else None
-    if (earlier is None and kind in INHERITING) or (earlier and earlier.outcome not in GRANTED):
+    if (earlier is None and kind in states.INHERITING) or (earlier and earlier.outcome not in states.GRANTED):
         raise DomainError("application.cannot_extend")
     earlier = earlier and _get_latest_changeable(session, earlier)
     form_source = earlier or (calls.get_call(session, call_id) if call_id is not None else None)
@@ -107,7 +88,7 @@ def create_draft(
         extends_id=earlier.id if earlier else None,
         people_from_id=earlier.people_id if earlier else None,
         form_version=LATEST_FORM,
-        own_form=serialize_form(_to_file_form(form) if as_file else form),
+        own_form=call_form.serialize_form(_to_file_form(form) if as_file else form),
         kind=kind,
         on_paper=on_paper,
         created_at=clock.now(),
@@ -132,12 +113,14 @@ def _to_file_form(form: TailoredForm) -> TailoredForm:
     """Ask only for what the office types beside a file. The call's terms still apply."""
     if form.change:
         return replace(form, start=FormPreset.FILE)
-    return replace(build_preset_form(FormPreset.FILE), custom_questions=(), terms=form.terms, reports=form.reports)
+    return replace(
+        call_form.build_preset_form(FormPreset.FILE), custom_questions=(), terms=form.terms, reports=form.reports
+    )
 
 
 def fill_in_contact(session: Session, actor: Actor, draft: Application, *, name: str, email: str) -> None:
     """Name the one who signed up as contact in a new draft, unless its form can do without contacts."""
-    page = find_section(draft.form, "contacts")
+    page = call_form.find_section(draft.form, "contacts")
     if page and any(field.name == "people" and field.required for field in page.fields):
         _add_section_row(session, actor, draft, "contacts", build_own_contact(name, email))
 
@@ -164,7 +147,7 @@ def _copy_organisation_and_contacts(
     """
     answers = application_queries.get_answers(session, last_submitted.id)
     for key in OWNER_PAGES:
-        old_page, new_page = find_section(last_submitted.form, key), find_section(draft.form, key)
+        old_page, new_page = call_form.find_section(last_submitted.form, key), call_form.find_section(draft.form, key)
         earlier_questions = {(field.name, field.label) for field in (old_page.fields if old_page else ())}
         shared_names = {
             field.name
@@ -193,7 +176,7 @@ def _inherit_answers(session: Session, actor: Actor, earlier: Application, draft
     """Copy the earlier answers except the budget; an extension starts the day after."""
     change = draft.form.change
     if change and change.has_amounts:
-        _add_section_row(session, actor, draft, AMOUNTS, build_initial_amounts(change))
+        _add_section_row(session, actor, draft, AMOUNTS, grant_changes.build_initial_amounts(change))
     for key, answers in sorted(application_queries.get_inherited_answers(session, earlier).items()):
         if change and key in OWNER_PAGES:
             continue
@@ -248,7 +231,7 @@ def save_section(
         NotFound: when the form has no such page.
     """
     application = application_queries.get_application_for_update(session, application_id)
-    page = db.or_404(find_section(application.form, key))
+    page = db.or_404(call_form.find_section(application.form, key))
     if not is_office_note:
         require_editable_page(session, application, key)
     row = application_queries.find_section_row(session, application.id, key)
@@ -345,12 +328,12 @@ def _write_applied(session: Session, application: Application, applied: Mapping[
 def _write_change(session: Session, application: Application, change: Change) -> None:
     """Store a change's resulting owner and period, and its net amounts (rule CHANGE)."""
     answers = application_queries.get_answers(session, application.id)
-    after = compute_requested_grant(change, answers)
+    after = grant_changes.compute_requested_grant(change, answers)
     application.organisation, application.organisation_number = after.owner, after.owner_number
     application.owner_from = after.owner_from
     period = after if after.starts_on <= after.ends_on else change.before  # the check points it out
     application.starts_on, application.ends_on = period.starts_on, period.ends_on
-    _write_applied(session, application, sum_applied_by_year(change, answers))
+    _write_applied(session, application, grant_changes.sum_applied_by_year(change, answers))
 
 
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:

@@ -9,15 +9,8 @@ from datetime import date
 from enum import StrEnum
 
 from app.funding.agreements.domain.states import AgreementState
-from app.funding.applications.domain.states import (
-    GRANTED,
-    PENDING,
-    UNDECIDED,
-    ApplicationEvent,
-    ApplicationOutcome,
-    ApplicationState,
-    DecisionKind,
-)
+from app.funding.applications.domain import states
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.applying.domain import ExpectedSchedule
 from app.kernel.text.stepper import Step
 
@@ -233,12 +226,12 @@ def list_next_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
 
     While a request for completion is open, nothing else moves on.
     """
-    if facts.completion_open and facts.state in PENDING:
+    if facts.completion_open and facts.state in states.PENDING:
         return (_WAIT,)
     office_steps = _list_office_steps(facts)
     if facts.is_board_initiated:  # there is nobody to ask
         office_steps = tuple(step for step in office_steps if step is not _ASK)
-    has_unread_answer = facts.answer_unread and facts.state in PENDING
+    has_unread_answer = facts.answer_unread and facts.state in states.PENDING
     return (_READ_ANSWER, *office_steps) if has_unread_answer else office_steps
 
 
@@ -280,7 +273,7 @@ def _list_steps_before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
 def _list_steps_after_decision(facts: NextStepFacts) -> tuple[NextStep, ...]:
     """List the step after a decision: the letter, with or before any agreement (rule AGR)."""
     if not facts.letter_sent:
-        awaits_offer = facts.outcome in GRANTED and facts.agreement in {None, AgreementState.DRAFT}
+        awaits_offer = facts.outcome in states.GRANTED and facts.agreement in {None, AgreementState.DRAFT}
         return (_SEND_BOTH, _LETTER) if awaits_offer and not facts.letter_suffices else (_LETTER,)
     if facts.outcome is ApplicationOutcome.REJECTED or facts.agreement is AgreementState.SIGNED:
         return ()
@@ -292,7 +285,7 @@ _LABELS = ("Utkast", "Inskickad", "Beredning", "Styrelsen", "Beslut", "Överensk
 _APPLICANT_PREPARATION, _APPLICANT_BOARD, _APPLICANT_AGREEMENT = 2, 3, 5
 _APPLICANT_STEP_INDEX_BY_STATE = {
     _S.DRAFT: 0,
-    **dict.fromkeys(PENDING, _APPLICANT_PREPARATION),
+    **dict.fromkeys(states.PENDING, _APPLICANT_PREPARATION),
     _S.ON_AGENDA: _APPLICANT_BOARD,
     _S.DECIDED: _APPLICANT_AGREEMENT,
     _S.CLOSED: len(_LABELS),
@@ -374,9 +367,9 @@ def get_next_applicant_action(facts: ApplicantFacts) -> ApplicantAction:
     """Return the applicant's next action, which may be to wait or nothing."""
     if facts.state is _S.DRAFT:
         return _get_draft_action(facts)
-    if facts.completion_open and facts.state in PENDING:
+    if facts.completion_open and facts.state in states.PENDING:
         return ApplicantAction.COMPLETE
-    if facts.state in UNDECIDED:
+    if facts.state in states.UNDECIDED:
         return ApplicantAction.WAIT
     if facts.state is not _S.DECIDED:
         return ApplicantAction.NOTHING

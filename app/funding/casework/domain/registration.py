@@ -8,19 +8,10 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
+from app.funding.applications.domain import grant_changes
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import BUDGET, Content
-from app.funding.applications.domain.grant_changes import (
-    AMOUNTS,
-    CHANGE,
-    EXTENDING_TOPICS,
-    Change,
-    Grant,
-    Topic,
-    compute_difference,
-    compute_requested_grant,
-    sum_by_year,
-)
+from app.funding.applications.domain.grant_changes import AMOUNTS, CHANGE, EXTENDING_TOPICS, Change, Grant, Topic
 from app.funding.applications.domain.states import DecisionKind, Stance
 from app.kernel.core.errors import DomainError
 
@@ -134,20 +125,20 @@ class Routing:
 
 def choose_topic(before: Grant, answers: Content) -> Topic:
     """Name a change after what its new period and amounts do, and refuse those that no single topic covers."""
-    after = compute_requested_grant(Change(Topic.MONEY, before), answers)
+    after = grant_changes.compute_requested_grant(Change(Topic.MONEY, before), answers)
     topic = _name_difference(before, after)
     if topic not in {Topic.MONEY, Topic.LINES} and set(after.texts) - set(before.texts):
         raise DomainError("registering.new_cost", field="new_cost")
     if topic not in EXTENDING_TOPICS and after.starts_on != before.starts_on:
         raise DomainError("registering.new_start", field="starts_on")
-    for year, ore in sum_by_year(compute_difference(before, after)).items():
+    for year, ore in grant_changes.sum_by_year(grant_changes.compute_difference(before, after)).items():
         if topic is Topic.END and ore > 0 and year > after.ends_on.year:
             raise DomainError("grant.after_shortened_end", field="ends_on", year=year)
     return topic
 
 
 def _name_difference(before: Grant, after: Grant) -> Topic:
-    difference = compute_difference(before, after)
+    difference = grant_changes.compute_difference(before, after)
     if after.total > before.total:
         return Topic.MONEY
     if after.ends_on < before.ends_on:
@@ -158,7 +149,7 @@ def _name_difference(before: Grant, after: Grant) -> Topic:
         return Topic.TIME
     if not difference:
         raise DomainError("registering.nothing_changed")
-    return Topic.YEARS if sum_by_year(difference) else Topic.LINES
+    return Topic.YEARS if grant_changes.sum_by_year(difference) else Topic.LINES
 
 
 def read_decided_facts(answers: Content) -> dict[str, object]:

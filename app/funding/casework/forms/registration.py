@@ -12,18 +12,11 @@ from flask import request
 from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.validators import Optional
 
-from app.funding.applications.domain import grant_changes
+from app.funding.applications.domain import grant_changes, states
 from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.error_messages import AnswersRefused
 from app.funding.applications.domain.form import BUDGET, IN_SHORT, PURPOSES, Content
-from app.funding.applications.domain.states import (
-    DIRECTION_WORDS,
-    INHERITING,
-    KIND_WORDS,
-    STANCE_WORDS,
-    DecisionKind,
-    Stance,
-)
+from app.funding.applications.domain.states import DecisionKind, Stance
 from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Application
 from app.funding.casework.domain.registration import Destination, GivenPosition, GivenProposal, Registration, Routing
@@ -66,7 +59,7 @@ class RegistrationForm(NumbersForm):
     # The position that a preparatory group has already taken, if any.
     stance = SelectField(
         "Gruppens ställningstagande",
-        choices={"": "Inget ännu"} | {str(key): word for key, word in STANCE_WORDS.items()},
+        choices={"": "Inget ännu"} | {str(key): word for key, word in states.STANCE_WORDS.items()},
         default="",
     )
     position_body_id = SelectField("Grupp som har tagit ställning", coerce=coerce_id)
@@ -240,10 +233,10 @@ class NewApplicationForm(RegistrationForm):
     in_short = TextField(IN_SHORT.label, limit=IN_SHORT.limit)
     kind = SelectField(
         "Ansökan gäller",
-        choices={str(kind): word for kind, word in KIND_WORDS.items() if kind not in INHERITING},
+        choices={str(kind): word for kind, word in states.KIND_WORDS.items() if kind not in states.INHERITING},
         default="new",
     )
-    direction = forms.EnumRadioField("Inriktning", DIRECTION_WORDS, "Välj insatsens inriktning.")
+    direction = forms.EnumRadioField("Inriktning", states.DIRECTION_WORDS, "Välj insatsens inriktning.")
     # Not asked for, since the file states the purpose. It is shown only so that a stored value can be corrected.
     purposes = forms.MultiCheckboxField("Syfte enligt 7 § lagen om finansiell samordning", choices=PURPOSES)
 

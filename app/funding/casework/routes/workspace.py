@@ -15,18 +15,12 @@ from app.decisions.matters.queries.shared_paragraphs import find_shared
 from app.decisions.matters.routes import list_between_notes
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import policies, queries, routes
+from app.funding.applications.domain import states
 from app.funding.applications.domain.access import Access
 from app.funding.applications.domain.call_form import FILES, FormPreset
 from app.funding.applications.domain.form import Content
 from app.funding.applications.domain.grant_changes import describe_applied_amount
-from app.funding.applications.domain.states import (
-    GRANTED,
-    PENDING,
-    UNDECIDED,
-    ApplicationState,
-    CompletionState,
-    DecisionKind,
-)
+from app.funding.applications.domain.states import ApplicationState, CompletionState, DecisionKind
 from app.funding.applications.models import Application, CompletionRequest, Opinion, Preparation
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.domain.checks import PARTIES_CODE
@@ -256,7 +250,7 @@ def render_board_panel(
         waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application) if on_agenda else None,
         letter=ruling_queries.find_letter(session, in_effect.id) if in_effect else None,
         agreement=agreement_queries.find_agreement(session, application.id),
-        granting=application.outcome in GRANTED and not (application.declined_on or application.letter_suffices),
+        granting=application.outcome in states.GRANTED and not (application.declined_on or application.letter_suffices),
         earlier=queries.list_application_chain(session, application)[1:],
         otherwise=queries.list_requested_changes(session, application),
         frame=frame_queries.load_frame_years(session, application=application, ruling=ruling) if sees_money else (),
@@ -308,7 +302,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     may_have_unsent = access.completion_open or application.state is ApplicationState.WITHDRAWN
     content = (queries.get_effective_answers if may_have_unsent else queries.get_answers)(session, application.id)
     completion_requests = queries.list_completion_requests(session, application.id)
-    is_pending = application.state in PENDING
+    is_pending = application.state in states.PENDING
     is_on_agenda = application.state is ApplicationState.ON_AGENDA
     rounds = _list_shown_rounds(session, access, actor)
     latest_round = rounds[0].round if rounds else None
@@ -331,7 +325,7 @@ def render_reviewers_page(application: Application, access: Access, posted_opini
     progress = None if is_writing else workspace_queries.load_handling_progress(session, application)
     return render_template(
         "funding/casework/workspace.html",
-        doubts=() if application.state in UNDECIDED else list_doubts(session, [application.id]),
+        doubts=() if application.state in states.UNDECIDED else list_doubts(session, [application.id]),
         application=application,
         document=build_document(session, application, content, files),
         completions=completion_requests if rounds else (),
@@ -393,9 +387,11 @@ def _format_granted(application: Application, decision_url: str) -> str:
         return ""
     amounts = f"{format_kronor(application.granted_ore or 0)} av sökta {format_kronor(application.applied_ore)}"
     if application.applied_ore <= 0:
-        amounts = "Som sökt" if application.outcome in GRANTED else "Nej"
+        amounts = "Som sökt" if application.outcome in states.GRANTED else "Nej"
     if application.is_board_initiated:
-        amounts = describe_applied_amount(application.granted_ore or 0) if application.outcome in GRANTED else "Nej"
+        amounts = (
+            describe_applied_amount(application.granted_ore or 0) if application.outcome in states.GRANTED else "Nej"
+        )
     name = application.paragraph_label
     linked = Markup('<a href="{}">{}</a>').format(decision_url, name) if decision_url else escape(name)
     return Markup("{} ({}, {})").format(amounts, linked, ui.iso_date(application.decided_on))

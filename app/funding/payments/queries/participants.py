@@ -17,13 +17,8 @@ from app.decisions.matters.queries.recusals import list_recusals
 from app.funding.approvers.queries import find_handlers, find_unconfirmed, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import models
-from app.funding.payments.domain.requests import (
-    PRESIDIUM,
-    REQUEST_MACHINE,
-    REVIEW_STEP,
-    RequestEvent,
-    RequestParticipants,
-)
+from app.funding.payments.domain import requests
+from app.funding.payments.domain.requests import RequestEvent, RequestParticipants
 from app.funding.payments.models import Payment, PaymentRequest
 from app.kernel.core import clock
 
@@ -32,7 +27,7 @@ def load_participants(session: Session, payment_request: PaymentRequest, person_
     """Load the facts about who has handled a request, for the state machine's guards."""
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
     # An approver is unconfirmed while another person may be able to use her login, such as the one who issued it.
-    unconfirmed = find_unconfirmed(session) if payment_request.state in REVIEW_STEP else {}
+    unconfirmed = find_unconfirmed(session) if payment_request.state in requests.REVIEW_STEP else {}
     writers = _get_writer_ids(session, payment_request)
     owner_writers = writers & owner_side_ids
     # People who issued or changed such a writer's login could have written the request in her name.
@@ -46,14 +41,14 @@ def load_participants(session: Session, payment_request: PaymentRequest, person_
 
 def _get_recused_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
     """Return the ids of the people who are recused in the case of the initiative, or of a change to it."""
-    if payment_request.state not in REVIEW_STEP:
+    if payment_request.state not in requests.REVIEW_STEP:
         return frozenset()
     return frozenset(recusal.person_id for recusal in list_recusals(session, [payment_request.initiative.case_id]))
 
 
 def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
     """Return the ids of everyone who saved or sent a request that awaits the association."""
-    if payment_request.state not in REVIEW_STEP:
+    if payment_request.state not in requests.REVIEW_STEP:
         return frozenset()
     writers = select(models.RequestWriter.person_id).filter_by(request_id=payment_request.id)
     return frozenset({payment_request.written_by_id, *session.scalars(writers)})
@@ -62,20 +57,20 @@ def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozen
 def list_presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
     seats = seat_queries.list_seats_on(session, body_id=organisation.get_board(session).id, day=clock.today())
-    return [seat for seat in seats if seat.role in PRESIDIUM]
+    return [seat for seat in seats if seat.role in requests.PRESIDIUM]
 
 
 def list_next_approvers(session: Session, payment_request: PaymentRequest) -> list[SeatRow]:
     """List who should check or approve next: the office, or else the chairs."""
     owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
-    step = REVIEW_STEP[payment_request.state]
+    step = requests.REVIEW_STEP[payment_request.state]
     # A person who wrote the request may check it, but not approve it.
     writers = _get_writer_ids(session, payment_request) if step is not RequestEvent.CHECK else frozenset()
     recused = _get_recused_ids(session, payment_request)
 
     def can_take_step(person_id: int) -> bool:
         facts = RequestParticipants(person_id, owner_side_ids, writers, payment_request.checked_by_id, recused=recused)
-        return not REQUEST_MACHINE.blocking_reasons(payment_request.state, step, facts)
+        return not requests.REQUEST_MACHINE.blocking_reasons(payment_request.state, step, facts)
 
     return _list_eligible_approvers(session, can_take_step)
 

@@ -17,15 +17,10 @@ from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import account as rules
+from app.funding.payments.domain import requests
 from app.funding.payments.domain.account import Account, Key
 from app.funding.payments.domain.debt import Debt, split_repaid_vat, split_repayment, validate_repaid_lines
-from app.funding.payments.domain.requests import (
-    DEFINITE_ENTRY_WORDS,
-    WITH_ASSOCIATION,
-    PaymentKind,
-    format_giro_account,
-    validate_vat,
-)
+from app.funding.payments.domain.requests import DEFINITE_ENTRY_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.domain.vat import format_with_vat, validate_returned_vat
 from app.funding.payments.models import (
     ClaimYear,
@@ -216,7 +211,7 @@ def record_earlier_payment(
             raise DomainError("payment.requested", field="day", name=row.name.lower())
     services.raise_first(rules.check_within_grant(account, amounts))
     validate_payment_day(adjustment.initiative, day)
-    validate_vat(vat_ore, sum(amounts.values()))
+    requests.validate_vat(vat_ore, sum(amounts.values()))
     parts = rules.allocate_to_grants(account, amounts)
     _mark_payments_known(adjustment.initiative)
     payment = services.add_payment(
@@ -315,7 +310,7 @@ def _create_claim(
         initiative_id=adjustment.initiative.id,
         ore=claim.ore,
         vat_ore=claim.vat_ore or None,
-        giro=format_giro_account(claim.giro_kind, claim.giro),
+        giro=requests.format_giro_account(claim.giro_kind, claim.giro),
         note=adjustment.note,
         made_on=clock.today(),
         due_on=claim.due_on,

@@ -9,14 +9,8 @@ from app.funding.applications.domain.states import OpinionState
 from app.funding.applications.models import Opinion, Preparation
 from app.funding.applications.routes import send_attachment
 from app.funding.preparation.forms import SendOpinionForm
-from app.funding.preparation.routes.application_page import (
-    OpinionTask,
-    Stop,
-    build_document,
-    find_next_stop,
-    list_file_rows,
-    map_backgrounds,
-)
+from app.funding.preparation.routes import application_page
+from app.funding.preparation.routes.application_page import OpinionTask, Stop
 from app.funding.preparation.services.opinions import member_opinions, personal_links
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
@@ -112,7 +106,7 @@ def opinion(token: str) -> ViewResponse:
     if form.send(link.holder, chosen):
         name = round_.application.title
         what = f"Jävet i {name} är anmält." if form.recused else f"Yttrandet om {name} är lämnat."
-        following = find_next_stop(stops)
+        following = application_page.find_next_stop(stops)
         rest = "Här är nästa." if following else "Inget mer väntar på dig här."
         flash(f"{what} Du får ett kvitto med e-post. {rest}", "success")
         return make_response(redirect(following.href if following else action, HTTPStatus.SEE_OTHER))
@@ -124,10 +118,10 @@ def opinion(token: str) -> ViewResponse:
     return form.render(
         "funding/preparation/by_link.html",
         link=link,
-        document=build_document(session, application, content, list_file_rows(urls)),
+        document=application_page.build_document(session, application, content, application_page.list_file_rows(urls)),
         task=OpinionTask(round_, chosen, form, action, stops, access, link.holder.person_id, link.name_draft(chosen)),
         drafts=personal_links.describe_drafts(token, link),
-        background=map_backgrounds(session, link.holder, [application])[application.id],
+        background=application_page.map_backgrounds(session, link.holder, [application])[application.id],
         completions=application_queries.list_completion_requests(session, application.id),
         has_withheld=bool(withheld),
         visible=member_opinions.can_members_see_opinions(round_, {row.member_organisation_id for row in own_opinions}),

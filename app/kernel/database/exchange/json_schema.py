@@ -11,16 +11,8 @@ from typing import Any
 
 from sqlalchemy import BigInteger, CheckConstraint, Column, UniqueConstraint
 
-from app.kernel.database.exchange.formats import (
-    Field,
-    FilePart,
-    Format,
-    InlineReference,
-    Json,
-    Parts,
-    is_required,
-    python_type,
-)
+from app.kernel.database.exchange import formats
+from app.kernel.database.exchange.formats import Field, FilePart, Format, InlineReference, Json, Parts
 
 _DEFINITION_NAMES = {datetime: "moment", date: "date", time: "clock"}
 _JSON_TYPES = {str: "string", bool: "boolean", object: "object"}  # JSON
@@ -31,7 +23,7 @@ _SIMPLE_CHECK = re.compile(r"(?:COALESCE\()?(\w+)(?:, 0\))? (<> ''|>=? 0)")
 
 def column_schema(column: Column[Any], excluded: Any = ()) -> Json:
     """Return the JSON Schema of a column's values, without the ``excluded`` enum members."""
-    value_type = python_type(column)
+    value_type = formats.python_type(column)
     if issubclass(value_type, Enum):
         return _or_null(column, {"enum": [str(member.value) for member in value_type if member not in excluded]})
     if value_type in _DEFINITION_NAMES:
@@ -69,7 +61,7 @@ def _is_unique_text(column: Column[Any]) -> bool:
         constraint.columns.keys() for constraint in column.table.constraints if isinstance(constraint, UniqueConstraint)
     ]
     unique_keys += [index.columns.keys() for index in column.table.indexes if index.unique]
-    return python_type(column) is str and (bool(column.unique) or [column.name] in unique_keys)
+    return formats.python_type(column) is str and (bool(column.unique) or [column.name] in unique_keys)
 
 
 _TIME_PATTERN = "([01][0-9]|2[0-3]):[0-5][0-9]"
@@ -141,7 +133,7 @@ def _part_schema(file_format: Format, part: FilePart | Parts) -> Json:
 
 def _row_schema(file_format: Format, part: FilePart) -> Json:
     fields = {row_field.key: _field_schema(part, row_field) for row_field in file_format.fields(part)}
-    required = [row_field.key for row_field in file_format.fields(part) if is_required(row_field.column)]
+    required = [row_field.key for row_field in file_format.fields(part) if formats.is_required(row_field.column)]
     description = (getdoc(part.model) or "").partition("\n")[0]
     children = {name: _part_schema(file_format, child) for name, child in part.parts.items()}
     required += children.keys() - file_format.later.keys()

@@ -21,16 +21,8 @@ from difflib import SequenceMatcher
 from itertools import groupby, product
 
 from app.kernel.text.cleaning import clean_inline, fold_for_search
-from app.kernel.text.rich.editor_tree import (
-    BREAK,
-    PLAIN,
-    Letter,
-    build_block,
-    flatten_breaks,
-    get_kind,
-    list_letters,
-    normalize_blocks,
-)
+from app.kernel.text.rich import editor_tree
+from app.kernel.text.rich.editor_tree import BREAK, PLAIN, Letter
 from app.kernel.text.rich.notation import MAX_LIST_DEPTH, Block, parse_literal_table
 from app.kernel.text.rich.rich_text import RichText
 from app.kernel.text.word.word_links import format_address
@@ -140,7 +132,7 @@ class _Line:
 
     @property
     def text(self) -> str:
-        text = flatten_breaks(_to_text(self.letters))
+        text = editor_tree.flatten_breaks(_to_text(self.letters))
         return ITEM + text if self.is_item else text
 
 
@@ -185,9 +177,9 @@ def _remove_addresses(letters: Sequence[Letter]) -> list[Letter]:
 def _split_into_lines(text: RichText) -> list[_Line]:
     lines = []
     for group, block in enumerate(text.normalized):
-        kind = get_kind(block)
+        kind = editor_tree.get_kind(block)
         shape = {name: value for name, value in block.items() if name not in {kind, "utseende"}}
-        letters = list_letters(block[kind], block.get("utseende", ()))
+        letters = editor_tree.list_letters(block[kind], block.get("utseende", ()))
         separator = "\n" if "tabell" in block else BREAK
         for index, match in enumerate(re.finditer(f"[^{separator}]+", _to_text(letters))):
             line_letters = _add_addresses(letters[match.start() : match.end()])
@@ -227,7 +219,7 @@ def reword(text: RichText, lines: Sequence[str], *, has_all_labels: bool = False
             line = replace(line, shape=_parse_label(label), has_own_label=True)
         changes.append((old_line, line))
         above = line
-    return RichText.from_blocks(normalize_blocks(_join_into_blocks(_renumber(changes))))
+    return RichText.from_blocks(editor_tree.normalize_blocks(_join_into_blocks(_renumber(changes))))
 
 
 def _edit_line(line: _Line, text: str) -> _Line | None:
@@ -333,4 +325,4 @@ def _join_into_blocks(lines: Iterator[_Line]) -> Iterator[Block]:
             letters += _remove_addresses(line.letters)
             if first.is_row:  # fill a short row with empty cells
                 letters += _to_plain_letters("\t" * (most_tabs - line.text.count("\t")))
-        yield build_block(first.kind, letters) | first.shape
+        yield editor_tree.build_block(first.kind, letters) | first.shape

@@ -17,27 +17,11 @@ from app.kernel.text import skipped_content
 from app.kernel.text.contrast import COVERED_MARK, has_words, join_marks
 from app.kernel.text.office_archive import count_large_pictures, parse_part, read_links
 from app.kernel.text.swedish import pluralize
+from app.kernel.text.word import word_runs, word_styles
 from app.kernel.text.word.word_links import LINK_ID, format_address, iter_addresses, read_targets
-from app.kernel.text.word.word_runs import (
-    PICTURE,
-    SKIPPED_TAGS,
-    get_font,
-    iter_runs,
-    name_pictures,
-    read_run,
-    read_typed,
-)
+from app.kernel.text.word.word_runs import PICTURE, SKIPPED_TAGS
 from app.kernel.text.word.word_shading import is_covered
-from app.kernel.text.word.word_styles import (
-    ON,
-    Numbering,
-    Styles,
-    W,
-    find_property,
-    get_integer,
-    get_list_level,
-    get_value,
-)
+from app.kernel.text.word.word_styles import ON, Numbering, Styles, W
 
 PAGE_MARK = "\ue0ff"  # a private character
 NOTES_LABEL = "Fotnoter och slutkommentarer"
@@ -132,21 +116,21 @@ def read_document(
 
 def _list_unprinted_margins(archive: zipfile.ZipFile, main: str, root: etree._Element) -> set[str]:
     """Return the headers and footers for first or even pages that are switched off. Word keeps their text."""
-    has_even = get_value(parse_part(archive, "word/settings.xml"), "evenAndOddHeaders") in ON
+    has_even = word_styles.get_value(parse_part(archive, "word/settings.xml"), "evenAndOddHeaders") in ON
     link_ids = {}  # a section inherits those that it does not name
     printed = set()
     for section in root.iter(f"{W}sectPr"):
         for reference in section.iterchildren(f"{W}headerReference", f"{W}footerReference"):
             pages = reference.get(f"{W}type", "")
             link_ids[reference.tag, pages if pages in {"first", "even"} else "default"] = reference.get(LINK_ID)
-        is_on = {"first": get_value(section, "titlePg") in ON, "even": has_even}
+        is_on = {"first": word_styles.get_value(section, "titlePg") in ON, "even": has_even}
         printed |= {link_id for (_, pages), link_id in link_ids.items() if is_on.get(pages, True)}
     links = read_links(archive, main).items()
     return {path for link_id, (kind, path) in links if kind in {"header", "footer"} and link_id not in printed}
 
 
 def _has_deleted_mark(paragraph: etree._Element) -> bool:
-    return any(get_value(paragraph, f"pPr/rPr/{change}") for change in ("del", "moveFrom"))
+    return any(word_styles.get_value(paragraph, f"pPr/rPr/{change}") for change in ("del", "moveFrom"))
 
 
 def _list_unread(root: etree._Element, notes: tuple[Block, ...]) -> Iterator[str]:
@@ -185,21 +169,23 @@ def iter_paragraphs(blocks: tuple[Block, ...]) -> Iterator[Paragraph]:
 def has_hidden_text(part: etree._Element, styles: Styles) -> bool:
     """Say whether a part has text that Word does not display, by its own format or its style."""
     return any(
-        read_run(run).replace(PICTURE, "").strip() and styles.is_on("vanish", run, paragraph)
+        word_runs.read_run(run).replace(PICTURE, "").strip() and styles.is_on("vanish", run, paragraph)
         for paragraph in part.iter(f"{W}p")
-        for run in iter_runs(paragraph)
+        for run in word_runs.iter_runs(paragraph)
     )
 
 
 def has_covered_text(part: etree._Element, styles: Styles) -> bool:
     """Say whether a part has text that is blacked out with a highlight or shading."""
     return any(
-        _has_covered_words(run, paragraph, styles) for paragraph in part.iter(f"{W}p") for run in iter_runs(paragraph)
+        _has_covered_words(run, paragraph, styles)
+        for paragraph in part.iter(f"{W}p")
+        for run in word_runs.iter_runs(paragraph)
     )
 
 
 def _has_covered_words(run: etree._Element, paragraph: etree._Element, styles: Styles) -> bool:
-    return has_words(read_run(run)) and is_covered(run, paragraph, styles)
+    return has_words(word_runs.read_run(run)) and is_covered(run, paragraph, styles)
 
 
 def _iter_nearest(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
@@ -226,8 +212,8 @@ def set_apart(text: str, *, lowered: bool) -> str:
 def mark_raised(text: str, holders: Iterable[etree._Element]) -> str:
     """Set a run's text apart if it is raised or lowered. ``holders`` are the run and its styles."""
     for holder in holders:
-        align = get_value(holder, "rPr/vertAlign")
-        position = get_integer(holder, "rPr/position", 0)
+        align = word_styles.get_value(holder, "rPr/vertAlign")
+        position = word_styles.get_integer(holder, "rPr/position", 0)
         if align in {"superscript", "subscript"} or (abs(position) > _MAX_NUDGE and text.strip().isdigit()):
             return set_apart(text, lowered=align == "subscript" or position < -_MAX_NUDGE)
         if align:
@@ -237,7 +223,7 @@ def mark_raised(text: str, holders: Iterable[etree._Element]) -> str:
 
 def _is_placeholder(run: etree._Element) -> bool:
     control = next(run.iterancestors(f"{W}sdt"), None)
-    return get_value(control, "sdtPr/showingPlcHdr") in ON
+    return word_styles.get_value(control, "sdtPr/showingPlcHdr") in ON
 
 
 class _Piece(NamedTuple):
@@ -277,22 +263,22 @@ class _Reader:
                 yield from self._iter_paragraph(element, pieces, boxed=boxed)
                 pieces = []
             elif element.tag == f"{W}altChunk":
-                yield Paragraph(read_run(element))
+                yield Paragraph(word_runs.read_run(element))
             else:
                 rows = _iter_nearest(element, f"{W}tr")
                 yield Table(tuple(tuple(self._iter_cells(row, boxed=boxed)) for row in rows))
 
     def _iter_cells(self, row: etree._Element, *, boxed: bool) -> Iterator[Cell]:
-        column = max(0, min(get_integer(row, "trPr/gridBefore", 0), _MAX_COLUMNS))
+        column = max(0, min(word_styles.get_integer(row, "trPr/gridBefore", 0), _MAX_COLUMNS))
         for cell in _iter_nearest(row, f"{W}tc"):
-            span = max(1, min(get_integer(cell, "tcPr/gridSpan", 1), _MAX_COLUMNS))
-            continues = get_value(cell, "tcPr/vMerge") not in {None, "restart"}
+            span = max(1, min(word_styles.get_integer(cell, "tcPr/gridSpan", 1), _MAX_COLUMNS))
+            continues = word_styles.get_value(cell, "tcPr/vMerge") not in {None, "restart"}
             yield Cell(tuple(self.iter_blocks(cell, boxed=boxed)), column, span, continues)
             column += span
 
     def _read_marked(self, run: etree._Element) -> str:
-        styles = self._styles.list_chain(get_value(run, "rPr/rStyle"))
-        text = read_run(run, next(filter(None, map(get_font, styles)), ""))
+        styles = self._styles.list_chain(word_styles.get_value(run, "rPr/rStyle"))
+        text = word_runs.read_run(run, next(filter(None, map(word_runs.get_font, styles)), ""))
         for kind, marks in self._note_marks.items() if self._mark_notes else ():
             reference = run.find(f"{W}{kind}Reference")
             if reference is not None and not text:  # a text there is the author's own mark
@@ -304,7 +290,7 @@ class _Reader:
         return mark_raised(text, [run, *styles])
 
     def _iter_pieces(self, paragraph: etree._Element) -> Iterator[_Piece]:
-        runs = list(iter_runs(paragraph))
+        runs = list(word_runs.iter_runs(paragraph))
         for run, address in zip(runs, iter_addresses(runs, self._targets), strict=True):
             if self._styles.is_on("vanish", run, paragraph) or _is_placeholder(run):
                 continue
@@ -316,22 +302,22 @@ class _Reader:
 
     def _iter_paragraph(self, paragraph: etree._Element, pieces: list[_Piece], *, boxed: bool) -> Iterator[Block]:
         """Yield the paragraph, and then the contents of its text boxes."""
-        if not pieces and self._styles.is_on("vanish", find_property(paragraph, "pPr"), paragraph):
+        if not pieces and self._styles.is_on("vanish", word_styles.find_property(paragraph, "pPr"), paragraph):
             return  # with its mark hidden it takes neither a line nor a number
         passages = [(struck, _join_pieces(group)) for struck, group in groupby(pieces, lambda piece: piece.is_struck)]
-        holders = [paragraph, *self._styles.list_chain(get_value(paragraph, "pPr/pStyle"))]
-        names = [(get_value(style, "name") or "").lower() for style in holders[1:]]
-        worded = [piece.run for piece in pieces if read_typed(piece.run).strip()]
+        holders = [paragraph, *self._styles.list_chain(word_styles.get_value(paragraph, "pPr/pStyle"))]
+        names = [(word_styles.get_value(style, "name") or "").lower() for style in holders[1:]]
+        worded = [piece.run for piece in pieces if word_runs.read_typed(piece.run).strip()]
         yield Paragraph(
             _join_unstruck(passages),
             struck=tuple(text.strip() for struck, text in passages if struck and text.strip()),
             label=self._numbering.count_paragraph(holders),
-            is_list_item=get_value(paragraph, "pPr/numPr/numId") not in {None, "0"},
+            is_list_item=word_styles.get_value(paragraph, "pPr/numPr/numId") not in {None, "0"},
             bold=bool(worded) and all(self._styles.is_on("b", run, paragraph) for run in worded),
             heading=any(name.startswith(("heading", "rubrik", "title")) for name in names),
             in_text_box=boxed,
             style=names[0] if names else "",
-            level=get_list_level(holders),
+            level=word_styles.get_list_level(holders),
         )
         for piece in pieces:
             for box in _iter_text_boxes(piece.run):
@@ -352,7 +338,7 @@ def _join_pieces(pieces: Iterable[_Piece]) -> str:
         text = "".join(piece.text for piece in link)
         words = text.rstrip(f"{PICTURE} \t\n")
         texts += [words, "" if COVERED_MARK in words else format_address(words, address), text[len(words) :]]
-    return name_pictures(join_marks("".join(texts)))
+    return word_runs.name_pictures(join_marks("".join(texts)))
 
 
 def _join_unstruck(pieces: list[tuple[bool, str]]) -> str:

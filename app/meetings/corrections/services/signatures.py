@@ -29,14 +29,8 @@ from app.meetings.corrections import notifications, queries
 from app.meetings.corrections.documents import format_signers
 from app.meetings.corrections.domain.correction import CorrectionRequest, describe_awaited, format_target, hash_wording
 from app.meetings.corrections.models import Correction, CorrectionProposal, CorrectionSignature
-from app.meetings.corrections.services.drafts import (
-    PreparedCorrection,
-    SignedPaper,
-    build_unsigned_context,
-    prepare_correction,
-    read_proposal,
-    render,
-)
+from app.meetings.corrections.services import drafts
+from app.meetings.corrections.services.drafts import PreparedCorrection, SignedPaper
 from app.meetings.corrections.services.notes import may_quote
 from app.meetings.corrections.services.registration import make_correction, record_audit
 from app.meetings.corrections.services.signers import (
@@ -84,7 +78,7 @@ def sign_correction(
     """
     # so that two corrections cannot get the same number
     agenda_queries.lock_meeting(session, meeting.id)
-    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
+    prepared = drafts.prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
     if prepared.sha256 != sha256:
         raise DomainError("correction.changed")
     assurance = _confirm(session, actor, meeting, number, sha256, credentials)
@@ -107,7 +101,7 @@ def propose_on_paper(
 ) -> CorrectionProposal:
     """Store a rättelse to print and sign. Nobody is asked by e-mail."""
     agenda_queries.lock_meeting(session, meeting.id)
-    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
+    prepared = drafts.prepare_correction(session, actor=actor, meeting=meeting, number=number, request=request)
     if not is_signed_on_paper(session, prepared.version):
         raise NotFound
     return _propose(session, actor, meeting, number, prepared)
@@ -147,7 +141,7 @@ def _store_printout(
     session: Session, actor: Actor, meeting: Meeting, number: int, prepared: PreparedCorrection
 ) -> FileVersion:
     """Store the document to sign by hand. It has no number, since another rättelse may be registered before it."""
-    context = dict(build_unsigned_context(session, meeting, number, prepared.request))
+    context = dict(drafts.build_unsigned_context(session, meeting, number, prepared.request))
     awaited = describe_awaited(prepared.needs or [CorrectorRole.DIRECTOR])
     context["nummer"] = "Anges när rättelsen registreras"
     context["mening"] = f"Rättelsen undertecknas av {awaited}."
@@ -230,8 +224,8 @@ def _prepare_again(
     if proposal.ruling:
         request = CorrectionRequest("", "", proposal.reason, MatterRuling.from_json(proposal.ruling))
     else:
-        request = read_proposal(proposal)
-    prepared = prepare_correction(session, actor=actor, meeting=meeting, number=proposal.target, request=request)
+        request = drafts.read_proposal(proposal)
+    prepared = drafts.prepare_correction(session, actor=actor, meeting=meeting, number=proposal.target, request=request)
     if hash_wording(prepared.version.sha256, prepared.context["paragraf"], prepared.request) != proposal.sha256:
         raise DomainError("correction.overtaken")
     return prepared
@@ -289,7 +283,7 @@ def _make_proposed(
     by_role = {signature.role: signature for signature in proposal.signatures}
     printed = [by_role[needed] for needed in prepared.needs] or proposal.signatures
     signers = [(signature.name, describe_signer(session, prepared.version, signature)) for signature in printed]
-    rendered = render(session, meeting, proposal.target, prepared.request, signers, paper)
+    rendered = drafts.render(session, meeting, proposal.target, prepared.request, signers, paper)
     authority = SignedCorrection([(signature.person_id, signature.role) for signature in proposal.signatures])
     made_by, assurance = format_signers(signers), proposal.signatures[-1].assurance
     correction = make_correction(session, actor, meeting, rendered, made_by, assurance, authority, paper)

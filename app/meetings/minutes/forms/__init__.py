@@ -15,12 +15,9 @@ from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain.items.agenda import KIND_WORDS, ItemKind, StandingPart
 from app.meetings.minutes.domain.attendance.presence import Attendee
+from app.meetings.minutes.domain.decision import decision_checks
 from app.meetings.minutes.domain.decision.decision import compute_decision
-from app.meetings.minutes.domain.decision.decision_checks import (
-    KEEPS_DECISION,
-    VERDICT_FIELD,
-    has_fallen_without_ruling,
-)
+from app.meetings.minutes.domain.decision.decision_checks import KEEPS_DECISION, VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ALL_MEMBERS, AUDITORS
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
@@ -72,7 +69,7 @@ def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> Ruling
         facts.held_on,
         initial=decision.entered_ruling,
         proposed=paragraph.proposed_ruling,
-        has_fallen=has_fallen_without_ruling(decision),
+        has_fallen=decision_checks.has_fallen_without_ruling(decision),
         base=paragraph.draft.ruling or matter.find_worded_ruling(paragraph.clauses) or matter.find_latest_ruling(),
         verdicts=SETTLING if is_decided and not is_postponed else tuple(Verdict),
         no_ruling="" if paragraph.proposed_ruling or is_expected else no_ruling,

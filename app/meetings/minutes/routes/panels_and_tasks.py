@@ -23,15 +23,9 @@ from app.meetings.minutes import policies, queries
 from app.meetings.minutes.domain.lifecycle.adjournment_days import format_moment
 from app.meetings.minutes.domain.signatures.signing_deadline import attestation_dates
 from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
-from app.meetings.minutes.queries import draft_rows
+from app.meetings.minutes.queries import draft_rows, frozen_versions
 from app.meetings.minutes.queries.draft_rows import TreatmentRow
-from app.meetings.minutes.queries.frozen_versions import (
-    RecordVersion,
-    SigningRow,
-    list_signing_status,
-    list_versions_of_records,
-    list_waiting_signatures,
-)
+from app.meetings.minutes.queries.frozen_versions import RecordVersion, SigningRow
 from app.meetings.minutes.routes import may_read_meeting_pages
 from app.meetings.minutes.routes.signatures.immediate_attestation import list_immediate_tasks
 
@@ -55,7 +49,7 @@ def build_minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Pan
             notice=describe_comers([row.person.name for row in draft_rows.list_attendances(session, meeting.id)])
         )
     frozen = meeting.state is MeetingState.FROZEN
-    rows = list_signing_status(session, meeting.id) if frozen else []
+    rows = frozen_versions.list_signing_status(session, meeting.id) if frozen else []
     if meeting.state not in _WRITTEN or not actor.may(policies.READ_MINUTES, meeting):
         if not _awaits_own_signature(rows, actor):
             return Panel()
@@ -144,7 +138,7 @@ def _describe_signing_progress(rows: Sequence[SigningRow], actor: Actor) -> str:
 
 def list_minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the user's tasks to write or sign minutes, and the office's follow-ups (rule K7)."""
-    rows = list_waiting_signatures(session)
+    rows = frozen_versions.list_waiting_signatures(session)
     is_office = actor.may(policies.FREEZE_MINUTES)
     unfinished_days = draft_rows.map_unfinished_minutes(session, None if is_office else actor.person_id)
     charter = settings_queries.get_charter(session) if rows or unfinished_days else Charter()
@@ -202,7 +196,7 @@ _CASE_PANEL_STATES = {
 def map_citation_urls(session: Session, actor: Actor, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
     """Return the URL of each cited § whose minutes the user may read (rule O5)."""
     record_ids = {citation.record_id for citation in cited if citation.record_id}
-    versions = list_versions_of_records(session, record_ids) if record_ids else []
+    versions = frozen_versions.list_versions_of_records(session, record_ids) if record_ids else []
     versions_by_record = {row.record_id: row for row in versions}
     return {
         citation: url

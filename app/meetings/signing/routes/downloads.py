@@ -13,14 +13,8 @@ from app.kernel.database import db
 from app.kernel.http.authz import requires
 from app.kernel.http.web import ViewResponse, download_stored, redirect_to
 from app.meetings.signing import queries
-from app.meetings.signing.routes.signing_page import (
-    HANDLE_SIGNING,
-    READ_SIGNING,
-    build_url_values,
-    get_readable_version,
-    get_version_for_office,
-    route_for_minutes_and_paragraph,
-)
+from app.meetings.signing.routes import signing_page
+from app.meetings.signing.routes.signing_page import HANDLE_SIGNING, READ_SIGNING
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -28,32 +22,32 @@ if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
 
 
-@route_for_minutes_and_paragraph("/pdf", methods=["POST"])
+@signing_page.route_for_minutes_and_paragraph("/pdf", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
     """Request a PDF of the frozen document, to print and sign."""
-    version = get_version_for_office(day, number)
+    version = signing_page.get_version_for_office(day, number)
     with db.transaction() as session:
         export = sealing_services.request_pdf(session, source=version.file_version, sealed=False, is_awaited=True)
     if request.form.get("till") == "utskrift":
         return redirect_to("sealing.pdf", export_id=export.id)
     anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
-    return redirect_to("signing.attestation", **build_url_values(day, number), _anchor=anchor)
+    return redirect_to("signing.attestation", **signing_page.build_url_values(day, number), _anchor=anchor)
 
 
-@route_for_minutes_and_paragraph("/last.docx")
+@signing_page.route_for_minutes_and_paragraph("/last.docx")
 @requires(READ_SIGNING)
 def frozen_word(day: date, number: int | None = None) -> ViewResponse:
     """Download the exact Word file that everybody signs."""
-    version = get_readable_version(day, number)
+    version = signing_page.get_readable_version(day, number)
     return download_corrected(version.file_version, version)
 
 
-@route_for_minutes_and_paragraph("/justerat.docx")
+@signing_page.route_for_minutes_and_paragraph("/justerat.docx")
 @requires(READ_SIGNING)
 def word(day: date, number: int | None = None) -> ViewResponse:
     """Download the Word document with the signatures filled in."""
-    version = get_readable_version(day, number)
+    version = signing_page.get_readable_version(day, number)
     return download_corrected(db.or_404(queries.find_attested_document(db.session(), version.id)), version)
 
 

@@ -15,28 +15,20 @@ from app.kernel.text.swedish import pluralize
 from app.meetings.minutes.documents import list_retyped_passages
 from app.meetings.signing import services
 from app.meetings.signing.forms import PaperForm, ReplaceForm
+from app.meetings.signing.routes import signing_page
 from app.meetings.signing.routes.downloads import download_corrected
-from app.meetings.signing.routes.signing_page import (
-    HANDLE_SIGNING,
-    READ_SIGNING,
-    build_url_values,
-    get_readable_version,
-    get_version_for_office,
-    redirect_to_signing,
-    render_signing_page,
-    route_for_minutes_and_paragraph,
-)
+from app.meetings.signing.routes.signing_page import HANDLE_SIGNING, READ_SIGNING
 
 if TYPE_CHECKING:
     from app.documents.signed_papers.services import CheckedScan
     from app.meetings.minutes.models import MinutesVersion
 
 
-@route_for_minutes_and_paragraph("/papper", methods=["POST"])
+@signing_page.route_for_minutes_and_paragraph("/papper", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def register_paper(day: date, number: int | None = None) -> ViewResponse:
     """Register what one or several have signed on paper."""
-    version = get_version_for_office(day, number)
+    version = signing_page.get_version_for_office(day, number)
     form = PaperForm(prefix="papper-").choose_from(version)
     if request.form.get("do") == "alla" or version.is_transcript:
         form.choose_everybody(version)
@@ -55,8 +47,8 @@ def register_paper(day: date, number: int | None = None) -> ViewResponse:
                 message = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
                 return flash_and_redirect(f"{message}.", "after.index", day=day)
             message = pluralize(len(attestations), "Underskriften är registrerad.", "underskrifter är registrerade.")
-            return redirect_to_signing(message, day, number)
-    return render_signing_page(get_readable_version(day, number), form, check)
+            return signing_page.redirect_to_signing(message, day, number)
+    return signing_page.render_signing_page(signing_page.get_readable_version(day, number), form, check)
 
 
 def _compare_scan(form: PaperForm | ReplaceForm, version: MinutesVersion) -> CheckedScan | None:
@@ -72,11 +64,11 @@ def _require_check_before_final(form: PaperForm, version: MinutesVersion, number
         raise DomainError("signing.last_on_paper", field="checked", what=document_name)
 
 
-@route_for_minutes_and_paragraph("/underskrift/<int:person_id>")
+@signing_page.route_for_minutes_and_paragraph("/underskrift/<int:person_id>")
 @requires(READ_SIGNING)
 def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     """Download a signature's evidence: the scanned page, or the file that a service returned."""
-    version = get_readable_version(day, number)
+    version = signing_page.get_readable_version(day, number)
     signature = version.signature_of(person_id)
     if signature is not None and signature.scan_id:
         scan_files = services.list_scans(db.session(), version, person_id)
@@ -89,22 +81,22 @@ def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     return download_corrected(file, version)
 
 
-@route_for_minutes_and_paragraph("/underskrift/<int:person_id>/byt", methods=GET_POST)
+@signing_page.route_for_minutes_and_paragraph("/underskrift/<int:person_id>/byt", methods=GET_POST)
 @requires(HANDLE_SIGNING)
 def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     """Upload a replacement for a scanned signature page; the earlier scan is kept."""
-    version = get_version_for_office(day, number)
+    version = signing_page.get_version_for_office(day, number)
     scan_files, form = services.list_scans(db.session(), version, person_id), ReplaceForm()
     check = _compare_scan(form, version) if form.validate_on_submit() else None
     if check and form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id, check=check):
         if check.warning:
             flash(check.warning, "warning")
-        return redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
+        return signing_page.redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
     return form.render(
         "meetings/signing/replace_scan.html",
         scans=scan_files,
         check=check,
-        at=build_url_values(day, number),
+        at=signing_page.build_url_values(day, number),
         person_id=person_id,
         name=next(signer.name for signer in version.signers if signer.person_id == person_id),
     )

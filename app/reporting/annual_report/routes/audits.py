@@ -14,11 +14,6 @@ from app.reporting.annual_report.domain.states import HAND_IN_AUDIT, WRITE_DOCUM
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes import DOCUMENT_PATH, page_helpers, pages
-from app.reporting.annual_report.routes.page_helpers import (
-    get_document_or_404,
-    redirect_unless_state,
-    redirect_with_message,
-)
 from app.reporting.annual_report.services import audits
 
 _REPORT_PATH = "revisionsberattelse/<int:file_id>"
@@ -29,12 +24,12 @@ _REPORT_PATH = "revisionsberattelse/<int:file_id>"
 def audit(year: int, name: str) -> ViewResponse:
     """Upload a revisionsberättelse; ``?ersatter=`` gives the file id of the one it replaces."""
     states = DocumentState.SIGNED, DocumentState.AUDITED, DocumentState.CLOSED
-    document = redirect_unless_state(get_document_or_404(year, name, HAND_IN_AUDIT), *states)
+    document = page_helpers.redirect_unless_state(page_helpers.get_document_or_404(year, name, HAND_IN_AUDIT), *states)
     replaces_id = coerce_id(request.args["ersatter"]) if "ersatter" in request.args else None
     replaced = queries.find_audit_report(document, replaces_id)
     form = forms.AuditForm(data={"auditor": replaced.auditor if replaced else _guess_auditor(document)})
     if form.run_on_submit(audits.register_audit_report, document_id=document.id, replaces_id=replaces_id):
-        return redirect_with_message("Revisionsberättelsen är lämnad och registrerad.", document)
+        return page_helpers.redirect_with_message("Revisionsberättelsen är lämnad och registrerad.", document)
     return form.render("reporting/annual_report/audit.html", document=document, replaced=replaced)
 
 
@@ -51,24 +46,24 @@ def _guess_auditor(document: YearDocument) -> str:
 @requires(WRITE_DOCUMENT)
 def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
     """Ask for confirmation, then remove a revisionsberättelse."""
-    document = get_document_or_404(year, name, WRITE_DOCUMENT)
+    document = page_helpers.get_document_or_404(year, name, WRITE_DOCUMENT)
     report = db.or_404(queries.find_audit_report(document, file_id))
     if request.method != "POST":
         question = f"Ta bort revisionsberättelsen från {report.auditor}?"
         consequence = "Den skickas och publiceras inte längre. Filen finns kvar i diariet."
         return page_helpers.render_confirmation(document, question, consequence, "Ta bort revisionsberättelsen")
     page_helpers.run_document_service(audits.remove_audit, document, file_id=file_id)
-    return redirect_with_message("Revisionsberättelsen är borttagen.", document)
+    return page_helpers.redirect_with_message("Revisionsberättelsen är borttagen.", document)
 
 
 @pages.route(f"{DOCUMENT_PATH}/{_REPORT_PATH}/publicera", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
     """Review the sensitive findings in a revisionsberättelse, and publish it."""
-    document, form = get_document_or_404(year, name, WRITE_DOCUMENT), forms.PublishAuditForm()
+    document, form = page_helpers.get_document_or_404(year, name, WRITE_DOCUMENT), forms.PublishAuditForm()
     report = db.or_404(queries.find_audit_report(document, file_id))
     if form.run_on_submit(audits.publish_audit, document_id=document.id, file_id=file_id):
-        return redirect_with_message("Revisionsberättelsen är publicerad.", document)
+        return page_helpers.redirect_with_message("Revisionsberättelsen är publicerad.", document)
     return form.render(
         "reporting/annual_report/publish_audit.html",
         document=document,

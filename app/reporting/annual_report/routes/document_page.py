@@ -30,14 +30,7 @@ from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.domain.states import READ_DOCUMENT, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
-from app.reporting.annual_report.routes import DOCUMENT_PATH, KINDS_BY_SLUG, pages
-from app.reporting.annual_report.routes.page_helpers import (
-    address,
-    build_flaw_rows,
-    get_document_or_404,
-    section_state,
-    state_tag,
-)
+from app.reporting.annual_report.routes import DOCUMENT_PATH, KINDS_BY_SLUG, page_helpers, pages
 from app.reporting.annual_report.services.drafts import create_document
 
 
@@ -46,7 +39,7 @@ from app.reporting.annual_report.services.drafts import create_document
 def index() -> ViewResponse:
     """List the documents by year, including those that are due to be started."""
     session, this_year = db.session(), clock.today().year
-    rows = {(row.year, row.kind): state_tag(row) for row in queries.list_documents(session)}
+    rows = {(row.year, row.kind): page_helpers.state_tag(row) for row in queries.list_documents(session)}
     if require_actor().may(states.WRITE_DOCUMENT):
         due_keys = [
             (this_year - 1, PaperKind.ANNUAL),
@@ -90,7 +83,7 @@ def document(year: int, name: str) -> ViewResponse:
     return render_template(
         "reporting/annual_report/draft.html" if is_draft else "reporting/annual_report/frozen.html",
         document=year_document,
-        tag=state_tag(year_document),
+        tag=page_helpers.state_tag(year_document),
         step=step,
         step_url=build_step_url(session, year_document, step),
         between=list_between_notes(session, year_document.case_id) if is_proposed else (),
@@ -131,8 +124,8 @@ def _build_draft_context(session: Session, year_document: YearDocument) -> dict[
     draft = services.build_draft(session, year_document)
     rows, numbers = [], draft.numbers
     for body_section in (section for section in draft.sections if not section.is_annex):
-        kind, state = section_state(draft, body_section)
-        href = address(year_document, "section", section_id=body_section.id)
+        kind, state = page_helpers.section_state(draft, body_section)
+        href = page_helpers.address(year_document, "section", section_id=body_section.id)
         rows.append(
             {"id": body_section.id, "anchor": f"avsnitt-{body_section.id}", "text": body_section.heading, "href": href}
             | {"kind": kind, "state": state, "number": numbers.get(body_section.id, "")}
@@ -148,7 +141,7 @@ def _build_draft_context(session: Session, year_document: YearDocument) -> dict[
         "periods": period_ends,
         "sent_back": queries.get_referral_text(session, year_document),
         "until": year_document.until if year_document.until in period_ends else max(period_ends, default=None),
-        "flaws": build_flaw_rows(year_document, flaws),
+        "flaws": page_helpers.build_flaw_rows(year_document, flaws),
         "annexes": _list_annex_rows(year_document, draft),
         "initiatives": [_build_initiative_row(year_document, page) for page in draft.pages],
         "cover": draft.cover,
@@ -165,8 +158,8 @@ def _list_annex_rows(document: YearDocument, draft: outline.Draft) -> list[dict[
     for key in draft.chosen_annexes:
         kind, state, href = "coming", "Räknas fram" if key in numbers else "Tom", ""
         if key in custom_annexes:
-            kind, state = section_state(draft, custom_annexes[key])
-            href = address(document, "section", section_id=custom_annexes[key].id)
+            kind, state = page_helpers.section_state(draft, custom_annexes[key])
+            href = page_helpers.address(document, "section", section_id=custom_annexes[key].id)
         rows.append(
             {
                 "id": key,
@@ -184,7 +177,7 @@ def _build_initiative_row(document: YearDocument, page: InitiativePage) -> dict[
     kind, state = ("done", "Granskad") if page.is_reviewed else ("coming", "Ingen text")
     if page.needs_review:
         kind, state = "warning", "Inte granskad"
-    href = address(document, "initiative", initiative_id=page.facts.id)
+    href = page_helpers.address(document, "initiative", initiative_id=page.facts.id)
     return {"text": page.facts.name, "href": href, "kind": kind, "state": state}
 
 
@@ -216,14 +209,14 @@ def _build_frozen_context(session: Session, year_document: YearDocument) -> dict
 @requires(READ_DOCUMENT)
 def read(year: int, name: str) -> ViewResponse:
     """Show the whole document as it is printed."""
-    year_document = get_document_or_404(year, name, READ_DOCUMENT)
+    year_document = page_helpers.get_document_or_404(year, name, READ_DOCUMENT)
     paper = services.load_paper(db.session(), year_document)
     changed = services.find_changes_since_freeze(db.session(), year_document)
     return render_template(
         "reporting/annual_report/read.html",
         document=year_document,
         paper=paper,
-        tag=state_tag(year_document),
+        tag=page_helpers.state_tag(year_document),
         changed=changed,
     )
 
@@ -232,7 +225,7 @@ def read(year: int, name: str) -> ViewResponse:
 @requires(READ_DOCUMENT)
 def word(year: int, name: str) -> ViewResponse:
     """Download the Word file: the stored one, or a freshly rendered draft."""
-    session, year_document = db.session(), get_document_or_404(year, name, READ_DOCUMENT)
+    session, year_document = db.session(), page_helpers.get_document_or_404(year, name, READ_DOCUMENT)
     if year_document.state is not DocumentState.DRAFTING:
         return web.download_stored(db.or_404(year_document.final or year_document.frozen))
     content = render_word(session, services.load_paper(session, year_document))
@@ -243,7 +236,7 @@ def word(year: int, name: str) -> ViewResponse:
 @requires(READ_DOCUMENT)
 def workbook(year: int, name: str) -> ViewResponse:
     """Download the document's tables as an Excel file."""
-    year_document = get_document_or_404(year, name, READ_DOCUMENT)
+    year_document = page_helpers.get_document_or_404(year, name, READ_DOCUMENT)
     paper = services.load_paper(db.session(), year_document)
     content = render_workbook(year_document.title, iter_tables((*paper.chapters, *paper.annexes)))
     return download_xlsx(content, year_document.title)
@@ -253,5 +246,5 @@ def workbook(year: int, name: str) -> ViewResponse:
 @requires(READ_DOCUMENT)
 def file(year: int, name: str, file_id: int) -> ViewResponse:
     """Download the frozen file, or another file that belongs to the document."""
-    year_document = get_document_or_404(year, name, READ_DOCUMENT)
+    year_document = page_helpers.get_document_or_404(year, name, READ_DOCUMENT)
     return web.download_stored(queries.get_document_file(db.session(), year_document, file_id))

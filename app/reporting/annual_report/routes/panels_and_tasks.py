@@ -10,14 +10,8 @@ from app.kernel.core.actor import Actor, is_auditor
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
 from app.reporting.annual_report import notifications, queries, services
-from app.reporting.annual_report.domain import progress
-from app.reporting.annual_report.domain.states import (
-    READ_DOCUMENT,
-    SIGN_DOCUMENT,
-    STATE_LABELS,
-    WRITE_DOCUMENT,
-    DocumentState,
-)
+from app.reporting.annual_report.domain import progress, states
+from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
 from app.reporting.annual_report.routes.document_page import build_step_url
@@ -30,7 +24,7 @@ if TYPE_CHECKING:
 
 def list_document_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the user's tasks for the documents that have been frozen."""
-    if not actor.may(READ_DOCUMENT):
+    if not actor.may(states.READ_DOCUMENT):
         return []
     tasks = (_find_task(session, actor, row) for row in queries.list_documents_in_progress(session))
     return [task for task in tasks if task]
@@ -38,7 +32,7 @@ def list_document_tasks(session: Session, actor: Actor, _today: date) -> list[Ta
 
 def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> Task | None:
     """Return the user's next task for a document: to sign, to audit, or the office's."""
-    if year_document.state is DocumentState.ADOPTED and actor.may(SIGN_DOCUMENT):
+    if year_document.state is DocumentState.ADOPTED and actor.may(states.SIGN_DOCUMENT):
         if any(signer.person_id == actor.person_id for signer in queries.list_awaited_signers(session, year_document)):
             text = f"Underteckna {year_document.title.lower()}"
             due = notifications.compute_signing_deadline(session, year_document)
@@ -46,7 +40,7 @@ def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> T
     elif year_document.state is DocumentState.SIGNED and is_auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {year_document.year}"
         return Task(text, address(year_document, "audit"), mine=True)
-    return _find_office_task(session, year_document) if actor.may(WRITE_DOCUMENT) else None
+    return _find_office_task(session, year_document) if actor.may(states.WRITE_DOCUMENT) else None
 
 
 def _find_office_task(session: Session, year_document: YearDocument) -> Task | None:
@@ -75,16 +69,18 @@ def _find_office_task(session: Session, year_document: YearDocument) -> Task | N
 def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel with a link to the case's year document."""
     year_document = queries.find_document_by_case(session, case.id)
-    if year_document is None or not actor.may(READ_DOCUMENT, year_document):
+    if year_document is None or not actor.may(states.READ_DOCUMENT, year_document):
         return CasePanel()
-    state_label = "Ersatt av en rättad version" if year_document.replaced_on else STATE_LABELS[year_document.state]
+    state_label = (
+        "Ersatt av en rättad version" if year_document.replaced_on else states.STATE_LABELS[year_document.state]
+    )
     link = PanelLink(year_document.title, address(year_document), note=state_label)
     return CasePanel("Årets dokument", (link,))
 
 
 def build_withheld_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the office's panel of documents that a case's secrecy keeps off the web (rule O3)."""
-    if not (case.confidentiality_provision and actor.may(WRITE_DOCUMENT)):
+    if not (case.confidentiality_provision and actor.may(states.WRITE_DOCUMENT)):
         return CasePanel()
     note = "Dokumentet nämner en insats med sekretess."
     links = tuple(
@@ -97,4 +93,4 @@ def build_withheld_panel(session: Session, case: Case, actor: Actor) -> CasePane
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
     """Say whether somebody may read a PDF of a document of the year."""
     year_document = queries.find_document_by_file(session, export.source_id)
-    return year_document is not None and READ_DOCUMENT.allows(actor, year_document)
+    return year_document is not None and states.READ_DOCUMENT.allows(actor, year_document)

@@ -30,16 +30,10 @@ from app.site.search.domain import (
     tokenize_query,
 )
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
-from app.site.search.queries import grants, phrases, sources
+from app.site.search.queries import grants, phrases, sources, statements
 from app.site.search.queries.file_hits import WordPatterns, describe_files
 from app.site.search.queries.readable import build_readable_condition, list_body_ids
-from app.site.search.queries.statements import (
-    MatchMode,
-    choose_match_mode,
-    map_params,
-    select_best_hits,
-    select_hit_kinds,
-)
+from app.site.search.queries.statements import MatchMode
 
 PAGE_SIZE = 30
 MAX_WORDS = 8
@@ -135,11 +129,11 @@ class _Search:
 
     def __init__(self, session: Session, actor: Actor | None, words: Sequence[WordToken]) -> None:
         self._session = session
-        self._shape = actor, list_body_ids(session), tuple(map(choose_match_mode, words))
-        self._params = {"today": clock.today(), **map_params(session, actor, words)}
+        self._shape = actor, list_body_ids(session), tuple(map(statements.choose_match_mode, words))
+        self._params = {"today": clock.today(), **statements.map_params(session, actor, words)}
         self._hidden: set[HitKey] = set()
         self.masked_calls: dict[int, SearchDocument] = {}
-        ((kinds_text, grants_text),) = db.fetch_rows(session, select_hit_kinds(*self._shape, **self._params))
+        ((kinds_text, grants_text),) = db.fetch_rows(session, statements.select_hit_kinds(*self._shape, **self._params))
         self.counts = Counter({Kind(kind): n for kind, n in Counter((kinds_text or "").split()).items()})
         self._homes: dict[HitKey, HitKey] = {}
         if actor and grants_text:
@@ -176,7 +170,7 @@ class _Search:
         limit = count
         while True:
             limit *= _FORMS
-            statement = select_best_hits(*self._shape, kinds_read, limit=limit, **self._params)
+            statement = statements.select_best_hits(*self._shape, kinds_read, limit=limit, **self._params)
             matches = list(db.fetch_rows(self._session, statement))
             hit_keys = list(dict.fromkeys((match.kind, match.subject_id) for match in matches))
             hit_keys = [hit_key for hit_key in hit_keys if hit_key not in self._hidden]
@@ -240,7 +234,7 @@ def _load_hit_documents(
 
 def _list_passage_patterns(word: WordToken) -> WordPatterns:
     first = word.keys[0]
-    if choose_match_mode(word) is MatchMode.SAME:
+    if statements.choose_match_mode(word) is MatchMode.SAME:
         return WordPatterns([f" {key} " for key in word.keys], [])
     whole = [f" {first}", *(f" {key} " for key in word.keys if not key.startswith(first))]
     inside = [f"{form} " if len(form) == MIN_PART_LENGTH else form for form in list_inner_forms(word)]

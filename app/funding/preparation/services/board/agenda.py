@@ -9,15 +9,9 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain.matters import AgendaMatter, MatterPaper
 from app.decisions.matters import services as matters
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import grant_changes
+from app.funding.applications.domain import grant_changes, states
 from app.funding.applications.domain.call_form import FormPreset
-from app.funding.applications.domain.states import (
-    APPLICATION_MACHINE,
-    RECEIVED_TITLE,
-    ApplicationEvent,
-    ApplicationFacts,
-    ApplicationState,
-)
+from app.funding.applications.domain.states import ApplicationEvent, ApplicationFacts, ApplicationState
 from app.funding.applications.domain.summary_line import end_sentence, get_one_sentence
 from app.funding.applications.models import Application
 from app.funding.preparation.services.board import briefs
@@ -68,7 +62,7 @@ def put_on_agenda(
         is_completion_open = application_queries.load_access(session, application).completion_open
         facts = ApplicationFacts(completion_open=is_completion_open, proposal_made=proposal is not None)
         # Only a check. ``place_on_agenda`` changes the state, through ``ApplicationMatter.on_placed``.
-        APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
+        states.APPLICATION_MACHINE.next_state(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
     meeting = next((candidate for candidate in list_open_meetings(session) if candidate.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")
@@ -131,7 +125,7 @@ def list_application_papers(session: Session, application: Application) -> tuple
     has typed are left out.
     """
     papers = []
-    new_titles = {RECEIVED_TITLE: f"Ansökan, {application.name}"}
+    new_titles = {states.RECEIVED_TITLE: f"Ansökan, {application.name}"}
     for submission in application_queries.list_submissions(session, application.id)[:1]:
         is_cover = submission.form.start is FormPreset.FILE and not application.topic
         if not application.is_received_file:

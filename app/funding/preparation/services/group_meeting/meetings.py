@@ -25,15 +25,8 @@ from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.queries import for_board as board_queries
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
-from app.funding.preparation.services.group_meeting import recipients, send_summons
+from app.funding.preparation.services.group_meeting import recipients, send_summons, summons_content
 from app.funding.preparation.services.group_meeting.meeting_page import load_sheet
-from app.funding.preparation.services.group_meeting.summons_content import (
-    add_commissions,
-    add_points,
-    make_calendar_uid,
-    require_not_cancelled,
-    require_while_pending,
-)
 from app.funding.preparation.services.opinions import opinion_requests
 from app.funding.preparation.services.opinions.member_opinions import require_open_round
 from app.kernel.core import clock
@@ -77,7 +70,9 @@ def get_or_create_meeting(session: Session, *, actor: Actor, body: Body, day: da
     if day is None:
         return None
     meeting = meeting_queries.find_group_meeting_on(session, body_id=body.id, held_on=day)
-    return require_not_cancelled(meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day))
+    return summons_content.require_not_cancelled(
+        meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
+    )
 
 
 def find_meeting_that_follows(session: Session, round_: Preparation) -> GroupMeeting | None:
@@ -101,7 +96,7 @@ def move_round_to_day(session: Session, actor: Actor, round_: Preparation, day: 
 
 def _fit_round_to_day(round_: Preparation, day: date, former_day: date | None, field: str) -> None:
     """Check a round's new meeting day, and let its opinions be due by then."""
-    require_while_pending(round_.application, day, field, stored=former_day)
+    summons_content.require_while_pending(round_.application, day, field, stored=former_day)
     if round_.open and round_.due_on and round_.due_on > day:
         round_.due_on = day
 
@@ -219,19 +214,21 @@ def replace_planned_meeting(session: Session, *, actor: Actor, planned: Meeting)
     meeting = _add_meeting(session, actor, planned.body, planned.held_on, occasion)
     session.flush()
     headings = [item.heading for item in list_own_items(session, planned)]
-    add_points(session, actor=actor, meeting=meeting, headings=headings)
+    summons_content.add_points(session, actor=actor, meeting=meeting, headings=headings)
     cancel_meeting(session, actor=actor, meeting=planned, reason="Mötet hålls samma tid, men med anteckningar.")
     return meeting
 
 
 def _add_meeting(session: Session, actor: Actor, body: Body, held_on: date, occasion: Occasion) -> GroupMeeting:
     _require_free_day(session, body, held_on)
-    meeting = GroupMeeting(body=body, held_on=held_on, calendar_uid=make_calendar_uid(), **asdict(occasion))
+    meeting = GroupMeeting(
+        body=body, held_on=held_on, calendar_uid=summons_content.make_calendar_uid(), **asdict(occasion)
+    )
     session.add(meeting)
     log_text = f"skapade mötet i {meeting.name} den {held_on.isoformat()}"
     _record_audit(session, actor, meeting, "create", log_text)
     if meeting in meeting_queries.list_meetings_since(session, [body.id], clock.today())[:1]:
-        add_commissions(session, actor, body)
+        summons_content.add_commissions(session, actor, body)
     return meeting
 
 
@@ -289,7 +286,7 @@ def add_matter(session: Session, *, actor: Actor, meeting_id: int, preparation_i
     round_ = require_open_round(queries.get_round(session, preparation_id))
     if round_.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
-    _change_meeting(session, actor, round_, require_not_cancelled(meeting))
+    _change_meeting(session, actor, round_, summons_content.require_not_cancelled(meeting))
     opinion_requests.request_unless_summons_is_due(session, [round_])
     _record_audit(session, actor, meeting, "add", f"tog upp ärendet {round_.application.name}")
     return round_
@@ -335,7 +332,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     Raises:
         DomainError: ``group.nobody_present``, ``group.in_future``.
     """
-    meeting = require_not_cancelled(meeting_queries.get_group_meeting(session, meeting_id))
+    meeting = summons_content.require_not_cancelled(meeting_queries.get_group_meeting(session, meeting_id))
     if meeting.held_on > clock.today():
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:

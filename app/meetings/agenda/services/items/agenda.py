@@ -26,14 +26,8 @@ from app.meetings.agenda.domain.annexes.annex_mentions import Wording
 from app.meetings.agenda.domain.annexes.annex_references import CitingText, Numbering
 from app.meetings.agenda.domain.items import agenda
 from app.meetings.agenda.domain.items.agenda import StandingItem
-from app.meetings.agenda.domain.meeting.states import (
-    AGENDA_OPEN,
-    MEETING_MACHINE,
-    UNSENT,
-    MeetingEvent,
-    MeetingFacts,
-    MeetingState,
-)
+from app.meetings.agenda.domain.meeting import states
+from app.meetings.agenda.domain.meeting.states import MeetingEvent, MeetingFacts, MeetingState
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.queries.meeting.meetings import list_meetings_of_body
 from app.meetings.agenda.services.annexes import annex_references
@@ -64,7 +58,7 @@ def syncing_previous_minutes(session: Session, *, actor: Actor | None, body_id: 
         )
         if meeting.state in _MINUTES_OPEN_STATES:
             previous_changed(session, meeting.id, update_clause)
-        if meeting.state in AGENDA_OPEN:
+        if meeting.state in states.AGENDA_OPEN:
             if new_name and not old_name and meeting.body.kind is not BodyKind.BOARD:
                 _add_previous_minutes_item(session, actor, meeting, new_name)
             _update_previous_minutes_items(session, actor, meeting, update_clause)
@@ -144,7 +138,7 @@ def changing_annexes(session: Session, meeting: models.Meeting, *, added: models
     yield
     session.flush()
     annexes = item_queries.list_annex_entities(session, meeting.id)
-    if meeting.state in UNSENT:  # a number that has been sent is kept
+    if meeting.state in states.UNSENT:  # a number that has been sent is kept
         _number_in_order(session, annexes)
     after = _map_numberings(annexes)
     for changed_id in sorted({*before, *after}):
@@ -204,7 +198,7 @@ def requeue_matters(session: Session, matters: Iterable[models.WaitingMatter]) -
     session.flush()
 
 
-_transition = audit_log.Transitioner(MEETING_MACHINE)
+_transition = audit_log.Transitioner(states.MEETING_MACHINE)
 _record_audit = audit_log.Recorder("agenda")
 _audit_item = audit_log.Recorder("agenda_item")
 MAX_PLANNED_MINUTES = 24 * 60  # minutes
@@ -335,7 +329,7 @@ def _order_close_last(items: Iterable[models.AgendaItem]) -> list[int]:
 
 def ensure_agenda_open(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
     """Refuse once the meeting has begun; move a planned meeting to drafting."""
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in states.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
     begin_agenda(session, actor=actor, meeting=meeting)
 

@@ -18,11 +18,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda.documents import format_convener
 from app.meetings.agenda.domain.meeting.states import UNSENT
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries.meeting.meetings import (
-    find_last_planned_meeting,
-    has_sent_summons,
-    list_meetings_of_body,
-)
+from app.meetings.agenda.queries.meeting import meetings
 from app.meetings.agenda.queries.summons.guests import find_convener
 
 _record_audit = audit_log.Recorder("meeting")
@@ -35,7 +31,7 @@ def build_convener_key(body_id: int) -> str:
 
 def find_carried_convener_id(session: Session, body_id: int) -> int | None:
     """Return the convener of the body's last planned meeting, unless that person has lost a role since."""
-    last = find_last_planned_meeting(session, body_id)
+    last = meetings.find_last_planned_meeting(session, body_id)
     person = find_convener(session, last) if last else None
     if last is None or person is None:
         return None
@@ -61,7 +57,7 @@ def propose_convener_id(session: Session, actor: Actor, body_id: int) -> int | N
 
 def is_assumed(session: Session, meeting: Meeting, convener: str) -> bool:
     """Return whether the office has neither sent a summons for the meeting's body nor chosen this convener."""
-    if has_sent_summons(session, meeting.body_id):
+    if meetings.has_sent_summons(session, meeting.body_id):
         return False
     return not is_confirmed(session, ASSOCIATION, build_convener_key(meeting.body_id), convener)
 
@@ -74,7 +70,7 @@ def remember_choice(session: Session, actor: Actor, meeting: Meeting) -> None:
     confirm(session, actor=actor, subject=ASSOCIATION, key=key, value=format_convener(session, meeting, association))
     if is_confirmed(session, ASSOCIATION, key, association.name):
         return  # the association itself convenes, so the other meetings are meant to have none
-    for other in list_meetings_of_body(session, meeting.body_id):
+    for other in meetings.list_meetings_of_body(session, meeting.body_id):
         if other.held_on > meeting.held_on and other.state in UNSENT and other.convener_id is None:
             other.convener_id = meeting.convener_id
             _record_audit(session, actor, other, "edited", f"angav samma sammankallande som {meeting.day.text}")

@@ -6,12 +6,7 @@ from datetime import date
 
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain.items.agenda import StandingPart
-from app.meetings.minutes.domain.attendance.attendance_checks import (
-    check_contradictions,
-    check_paragraph_duties,
-    check_roster,
-    warn_of_unused_link,
-)
+from app.meetings.minutes.domain.attendance import attendance_checks
 from app.meetings.minutes.domain.attendance.presence import Attendee, PresenceTable
 from app.meetings.minutes.domain.decision.decision_checks import decision_problems
 from app.meetings.minutes.domain.decision.outcomes import outcome_problems, untreated_problems
@@ -37,8 +32,8 @@ def freezing_problems(facts: MinutesFacts, left_out: Sequence[tuple[int, str]] =
     """
     return [
         *_check_roles(facts),
-        *check_roster(facts),
-        *warn_of_unused_link(facts),
+        *attendance_checks.check_roster(facts),
+        *attendance_checks.warn_of_unused_link(facts),
         *(problem for paragraph in facts.paragraphs for problem in paragraph_problems(facts, paragraph)),
         *(problem for paragraph in facts.paragraphs for problem in warn_of_missing_propositions(facts, paragraph)),
         *_check_attester_presence(facts),
@@ -147,8 +142,8 @@ def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
                 "Rätta närvaron om den är fel. "
                 f"Annars kan ärendet bara bordläggas, antecknas eller lämnas obehandlat.{assumed}",
             )
-    yield from check_paragraph_duties(facts, paragraph)
-    yield from check_contradictions(facts, paragraph)
+    yield from attendance_checks.check_paragraph_duties(facts, paragraph)
+    yield from attendance_checks.check_contradictions(facts, paragraph)
     if facts.attesters and not _list_eligible_attesters(facts, paragraph.place):
         advice = "Välj Ändra på raden för den ledamot som justerar i stället, och sedan Justerar paragrafen."
         sentence = f"den som justerar ledde ärendet, förde protokollet eller var jävig. {advice}"

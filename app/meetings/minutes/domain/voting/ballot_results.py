@@ -12,15 +12,7 @@ from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority
-from app.meetings.minutes.domain.voting import motions, question_results, question_wording
-from app.meetings.minutes.domain.voting.majorities import (
-    compute_required_yes,
-    count_choices,
-    count_voters,
-    has_passed,
-    list_ballot_voters,
-    list_opted_out_questions,
-)
+from app.meetings.minutes.domain.voting import majorities, motions, question_results, question_wording
 
 CHOICE_WORDS = {Choice.YES: "Ja", Choice.NO: "Nej", Choice.ABSTAINS: "Avstår"}
 MAJORITY_WORDS = {
@@ -70,11 +62,11 @@ def compute_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
 
 
 def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotResult:
-    votes = count_choices(ballot)
+    votes = majorities.count_choices(ballot)
     yes, no, abstains = (votes[choice] for choice in Choice)
-    required_yes = compute_required_yes(facts, place, ballot)
+    required_yes = majorities.compute_required_yes(facts, place, ballot)
     tie = required_yes is None and yes == no and yes + no + abstains > 0
-    passed = has_passed(facts, place, ballot)
+    passed = majorities.has_passed(facts, place, ballot)
     yes_side, no_side = describe_sides(facts, place, ballot)
     winning_side = yes_side if passed else no_side
     winner = winning_side.means if passed is not None else ""
@@ -116,7 +108,7 @@ def _describe_qualified_majority(
 ) -> list[str]:
     if required_yes is None:
         return []
-    voter_count = count_voters(facts, place, ballot)
+    voter_count = majorities.count_voters(facts, place, ballot)
     votes = f"{required_yes} ja-röst" if required_yes == 1 else f"{required_yes} ja-röster"
     share = {
         Majority.TWO_THIRDS: f"två tredjedelar av de {voter_count} närvarande röstberättigade",
@@ -220,7 +212,7 @@ def not_taking_part_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return sentences naming who takes no part in a §'s decision; not abstentions (K1)."""
     names_by_question: dict[str, list[str]] = {}
     for person in facts.attendees:
-        for question in list_opted_out_questions(person, place):
+        for question in majorities.list_opted_out_questions(person, place):
             names_by_question.setdefault(question, []).append(person.name)
     return [
         *describe_whole_opt_outs(facts, place),
@@ -244,17 +236,17 @@ def list_missing_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) ->
     if ballot.secret or ballot.kind is BallotKind.ELECTION:
         return []
     voted_ids = {attendee_id for attendee_id, _ in ballot.votes}
-    voters = list_ballot_voters(facts, place, ballot)
+    voters = majorities.list_ballot_voters(facts, place, ballot)
     return [person for person in voters if person.id not in voted_ids]
 
 
 def list_ineligible_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:
     """Return who has a vote without serving at the place, or takes no part in the decision."""
-    voter_ids = {person.id for person in list_ballot_voters(facts, place, ballot)}
+    voter_ids = {person.id for person in majorities.list_ballot_voters(facts, place, ballot)}
     ineligible_ids = {attendee_id for attendee_id, _ in ballot.votes} - voter_ids
     return [person for person in facts.attendees if person.id in ineligible_ids]
 
 
 def has_too_many_votes(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
     """Return whether more votes were counted than there are voters."""
-    return compute_result(facts, place, ballot).given > count_voters(facts, place, ballot)
+    return compute_result(facts, place, ballot).given > majorities.count_voters(facts, place, ballot)

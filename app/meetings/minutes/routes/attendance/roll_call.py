@@ -15,14 +15,10 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import queries, routes
+from app.meetings.minutes.domain.attendance import attendance_sentences
 from app.meetings.minutes.domain.attendance.arrivals import describe_presence
 from app.meetings.minutes.domain.attendance.attendance_checks import check_roster
 from app.meetings.minutes.domain.attendance.attendance_lists import list_quorum_runs
-from app.meetings.minutes.domain.attendance.attendance_sentences import (
-    describe_change,
-    describe_vacant_seats,
-    list_remote_attendees,
-)
 from app.meetings.minutes.domain.attendance.presence import Attendee, Presence, PresenceTable, list_movements
 from app.meetings.minutes.domain.attendance.substitutes import list_available_substitutes, list_returned_to_service
 from app.meetings.minutes.domain.decision.paragraph_status import list_undecided
@@ -98,8 +94,8 @@ def _render_roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.Roste
         quorum=list_quorum_runs(facts),
         warnings=_list_roster_warnings(facts),
         seat_changes=roster.list_seat_changes(db.session(), facts),
-        vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
-        remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in list_remote_attendees(table)],
+        vacant=attendance_sentences.describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
+        remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in attendance_sentences.list_remote_attendees(table)],
         duties=[(duty_name, holder.name if holder else "") for duty_name, holder in duties],
         attesters=join_words(person.name for person in facts.attesters),
     )
@@ -112,7 +108,7 @@ def _build_roster_row(facts: MinutesFacts, form: forms.RosterForm, person: Atten
         "person": person,
         "role": person.role,
         "fields": form.row_of(person.id),
-        "changes": [*distance, *(describe_change(facts, c) for c in person.changes)],
+        "changes": [*distance, *(attendance_sentences.describe_change(facts, c) for c in person.changes)],
         "serves": any(facts.table.places_served(person)),
     }
 
@@ -291,7 +287,7 @@ def _render_person_page(
         about=details_form,
         role=person.role,
         removable=person.capacity in call_services.NON_MEMBER_CAPACITIES and not person.takes_minutes,
-        changes=[(change.id, describe_change(facts, change)) for change in person.changes],
+        changes=[(change.id, attendance_sentences.describe_change(facts, change)) for change in person.changes],
     )
     return page, 422 if form.summary_errors or details_form.summary_errors else 200
 
@@ -402,12 +398,12 @@ def call(day: date, attendance_id: int) -> ViewResponse:
         number=index + 1,
         total=len(people),
         marked=_describe_current_presence(facts, person),
-        changes=[describe_change(facts, change) for change in person.changes],
+        changes=[attendance_sentences.describe_change(facts, change) for change in person.changes],
         serving=substitute,
         offers=_build_substitute_choices(facts, person) if person.seated and not person.present else [],
         previous=_build_roll_call_url(facts, people, index - 1),
         following=_build_roll_call_url(facts, people, index + 1),
-        vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
+        vacant=attendance_sentences.describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
         quorum=table.quorum(1) if table.places else None,
     )
 
@@ -454,7 +450,7 @@ def _build_substitute_choices(facts: MinutesFacts, absent: Attendee) -> list[dic
     choices = []
     for index, substitute in enumerate(_list_callable_substitutes(facts, absent)):
         words = [describe_substitute(facts.table, substitute, 1, first=index == 0)]
-        words += [describe_change(facts, change) for change in substitute.changes]
+        words += [attendance_sentences.describe_change(facts, change) for change in substitute.changes]
         choices.append({"id": substitute.id, "words": ", ".join(words), "first": index == 0})
     return choices
 

@@ -18,13 +18,9 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.forms import ParagraphForm, find_ruling_fields
 from app.meetings.minutes.forms.rulings import RulingFields
 from app.meetings.minutes.routes import build_act_url
-from app.meetings.minutes.services.decision import outcomes, rulings
+from app.meetings.minutes.services.decision import outcomes, outside_decision_warnings, rulings
 from app.meetings.minutes.services.decision.budget_warnings import warn_of_frame
 from app.meetings.minutes.services.decision.decision_clauses import set_reworded
-from app.meetings.minutes.services.decision.outside_decision_warnings import (
-    warn_of_changed_proposal,
-    warn_of_decisions_between,
-)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -42,8 +38,8 @@ def build_decision_view(facts: MinutesFacts, paragraph: ParagraphFacts, fields: 
     query = rulings.find_unconfirmed_query(session, facts, paragraph, decision)
     problems = [*decision_problems(facts, paragraph), *rulings.list_ruling_problems(session, facts, paragraph)]
     problems += warn_of_frame(session, facts, paragraph)
-    problems += warn_of_decisions_between(session, facts, paragraph)
-    problems += warn_of_changed_proposal(session, facts, paragraph)
+    problems += outside_decision_warnings.warn_of_decisions_between(session, facts, paragraph)
+    problems += outside_decision_warnings.warn_of_changed_proposal(session, facts, paragraph)
     is_settling = decision.ruling and not decision.ruling.verdict.postpones
     return {
         "lead": facts.charter.decision_words,

@@ -21,12 +21,7 @@ from app.meetings.minutes.domain.locking.unconfirmed_defaults import with_closin
 from app.meetings.minutes.domain.signatures.signers import SignerFacts, format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import FixLocation
 from app.meetings.minutes.forms import CloseAndFreezeForm, FreezeClosedForm, FreezeForm
-from app.meetings.minutes.routes.locking.margin_notes import (
-    build_closing_note,
-    build_subject,
-    list_notes,
-    require_answers,
-)
+from app.meetings.minutes.routes.locking import margin_notes
 from app.meetings.minutes.services import access
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.locking.close_and_freeze import close_and_freeze, correct_opening
@@ -56,7 +51,7 @@ def do_freeze(day: date) -> ViewResponse:
     service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else minutes_lock.freeze_minutes
 
     def freeze_if_answered(session: Session, **arguments: Any) -> None:
-        require_answers(session, meeting_id=meeting.id)
+        margin_notes.require_answers(session, meeting_id=meeting.id)
         service(session, **arguments)
 
     if form.run_on_submit(freeze_if_answered, meeting=meeting):
@@ -109,7 +104,7 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         context = access.build_current_context(session, closed)
         # A one-click confirmation closes the meeting. It is offered only if nothing else needs attention first.
         can_confirm = has_closing_time and not (form.opened_at.data or facts.lacks_quorum)
-        closing_notes.append(build_closing_note(facts, closed, can_confirm=can_confirm))
+        closing_notes.append(margin_notes.build_closing_note(facts, closed, can_confirm=can_confirm))
         problems += [problem for problem in warn_of_times(closed) if problem not in problems]
     signers = list_signers(facts)
     return form.render(
@@ -117,8 +112,8 @@ def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
         meeting=meeting,
         facts=facts,
         d=context,
-        notes=[*list_notes(session, facts, problems, facts.paragraphs), *closing_notes],
-        subject=build_subject(facts),
+        notes=[*margin_notes.list_notes(session, facts, problems, facts.paragraphs), *closing_notes],
+        subject=margin_notes.build_subject(facts),
         is_blocked=is_blocked,
         unsaved=queries.list_unsaved_texts(session, meeting.id),
         left_out=minutes_lock.list_texts_missing_from_word(session, facts, context),

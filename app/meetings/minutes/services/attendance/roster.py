@@ -24,11 +24,8 @@ from app.meetings.minutes.domain.terms import Capacity, Mode
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import draft_rows
 from app.meetings.minutes.services.access import audit_roster_change, require_writable
-from app.meetings.minutes.services.attendance.roll_call import (
-    NON_MEMBER_CAPACITIES,
-    prefill_from_replies,
-    seat_in_own_vacancies,
-)
+from app.meetings.minutes.services.attendance import roll_call
+from app.meetings.minutes.services.attendance.roll_call import NON_MEMBER_CAPACITIES
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -40,7 +37,7 @@ def seat_coming_substitutes(session: Session, meeting: Meeting, roster: Sequence
     """Let the substitutes who will attend, and who replace nobody, serve in their own member's vacant seats."""
     coming = {row.id for row in roster if row.capacity is Capacity.SUBSTITUTE and row.present and not row.replaces_id}
     if coming:
-        seat_in_own_vacancies(session, meeting, coming)
+        roll_call.seat_in_own_vacancies(session, meeting, coming)
 
 
 def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
@@ -62,7 +59,7 @@ def build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]
     people = list(rows_by_person.values())
     for position, row in enumerate(people, start=1):
         row.meeting_id, row.position = meeting.id, position
-    prefill_from_replies(people, agenda_queries.list_replies(session, meeting.id))
+    roll_call.prefill_from_replies(people, agenda_queries.list_replies(session, meeting.id))
     _assign_default_duties(people)
     return people
 

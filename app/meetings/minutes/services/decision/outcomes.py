@@ -22,12 +22,7 @@ from app.meetings.minutes.domain.voting import question_results
 from app.meetings.minutes.domain.voting.motions import ending_of, overlap
 from app.meetings.minutes.models import Motion, Paragraph
 from app.meetings.minutes.services.access import get_editable_paragraph, record_audit, require_writable
-from app.meetings.minutes.services.decision.decision_clauses import (
-    lock_decision_for_edit,
-    make_ending,
-    reload_paragraph_facts,
-    write_decision,
-)
+from app.meetings.minutes.services.decision import decision_clauses
 from app.meetings.minutes.services.voting.deliberation import remove_from_paragraph, save_proposition
 
 if TYPE_CHECKING:
@@ -56,8 +51,8 @@ def set_outcome(
             ``outcome.no_reason`` on ``reason``; ``outcome.day_passed`` on ``until``;
             ``outcome.numbered_immediately``; ``decision.set_by_motion``; ``minutes.not_open``.
     """
-    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
-    ending = make_ending(session, meeting, outcome, reason, until)
+    row, facts, paragraph = decision_clauses.lock_decision_for_edit(session, meeting, paragraph_id)
+    ending = decision_clauses.make_ending(session, meeting, outcome, reason, until)
     _validate_outcome(facts, paragraph, ending)
     draft, postponing = paragraph.draft, compute_decision(facts, paragraph).standing.postponing
     keys = draft.narrow(part)
@@ -74,7 +69,7 @@ def set_outcome(
         draft = draft.with_postponement(ending, keys)
     else:
         draft = draft.with_outcome(outcome)
-    _store_outcome(session, actor, row, reload_paragraph_facts(session, row)[0], draft, ending)
+    _store_outcome(session, actor, row, decision_clauses.reload_paragraph_facts(session, row)[0], draft, ending)
     return row
 
 
@@ -82,7 +77,7 @@ def _store_outcome(
     session: Session, actor: Actor | None, row: Paragraph, facts: MinutesFacts, draft: Draft, ending: Ending
 ) -> None:
     """Store the draft's decision, mark the § as reviewed, and log the outcome."""
-    texts = write_decision(session, row, facts, draft).texts
+    texts = decision_clauses.write_decision(session, row, facts, draft).texts
     row.from_proposal = False
     replaced = [("Att-sats", text) for text in facts.by_id(row.id).clauses if text not in texts]
     outcome_text = outcomes.describe_ending(ending) or outcomes.OUTCOME_WORDS[ending.outcome]
@@ -132,7 +127,7 @@ def approve_decision(
     Raises:
         DomainError: ``decision.not_as_proposed``; ``outcome.no_quorum``; ``minutes.not_open``.
     """
-    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    row, facts, paragraph = decision_clauses.lock_decision_for_edit(session, meeting, paragraph_id)
     if as_proposed and paragraph.clauses != paragraph.proposal:
         raise DomainError("decision.not_as_proposed")
     conclude_as_written(session, actor, row, facts, Outcome.DECIDED)
@@ -152,7 +147,7 @@ def save_finding(
 
     Returns None, and saves nothing, if that is no longer the next question.
     """
-    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    row, facts, paragraph = decision_clauses.lock_decision_for_edit(session, meeting, paragraph_id)
     prompt = chair_script.build_chair_prompt(facts, paragraph.place)
     if prompt is None or prompt.question.token != question_token or side not in dict(prompt.answers):
         return None
@@ -164,12 +159,12 @@ def save_finding(
         finding = PropositionFacts(0, winner=winner, loser=prompt.question.opposite(winner))
         save_proposition(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, proposition=finding)
         row.from_proposal = False
-    return compute_decision(*reload_paragraph_facts(session, row))
+    return compute_decision(*decision_clauses.reload_paragraph_facts(session, row))
 
 
 def undo_finding(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int) -> None:
     """Undo the chair's last finding; the decision reads as it did before."""
-    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    row, facts, paragraph = decision_clauses.lock_decision_for_edit(session, meeting, paragraph_id)
     if not chair_script.may_undo(paragraph):
         return
     if chair_script.has_stated_outcome(paragraph):

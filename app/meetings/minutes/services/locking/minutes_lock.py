@@ -36,12 +36,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.lifecycle import adjournment_days
 from app.meetings.minutes.domain.locking import freeze_checks
 from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
-from app.meetings.minutes.domain.signatures.immediate_attestation import (
-    build_immediate_context,
-    check_immediate_paragraphs,
-    immediate_problems,
-    list_paragraph_signers,
-)
+from app.meetings.minutes.domain.signatures import immediate_attestation
 from app.meetings.minutes.domain.signatures.signers import SignerFacts, list_signers
 from app.meetings.minutes.domain.signatures.substitute_signers import check_stand_ins
 from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity, counter_name, format_label, series_of
@@ -94,7 +89,7 @@ def _run_blocking_checks(session: Session, facts: MinutesFacts, paragraphs: Sequ
         *check_stand_ins(facts),
         *_check_seats(session, facts, facts.paragraphs),
         *_effect_problems(session, facts, paragraphs),
-        *check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts)),
+        *immediate_attestation.check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts)),
     ]
 
 
@@ -102,7 +97,7 @@ def list_immediate_problems(session: Session, facts: MinutesFacts, paragraph: Pa
     """Return what is missing before one § can be frozen by itself (rule IMM)."""
     references = warn_of_references(session, facts, [paragraph])
     return [
-        *immediate_problems(facts, paragraph),
+        *immediate_attestation.immediate_problems(facts, paragraph),
         *(problem for problem in _check_seats(session, facts, [paragraph]) if problem.position == paragraph.place),
         *_effect_problems(session, facts, [paragraph]),
         *_warn_of_effects(session, facts, [paragraph]),
@@ -156,7 +151,7 @@ def build_context_for_comparing(session: Session, facts: MinutesFacts, version: 
     if version.paragraph_id is None:
         return access.build_current_context(session, facts)
     context = build_minutes_context(facts, organisation.get_association(session))
-    return build_immediate_context(facts, facts.by_id(version.paragraph_id), context)
+    return immediate_attestation.build_immediate_context(facts, facts.by_id(version.paragraph_id), context)
 
 
 def compute_fingerprint(session: Session, facts: MinutesFacts) -> str:
@@ -419,7 +414,7 @@ def list_paragraph_series(session: Session, year: int) -> list[NumberSeries]:
 
 def build_current_immediate_context(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
     """Return the data of the document of a § attested at once, as it would be frozen now."""
-    return build_immediate_context(facts, paragraph, access.build_current_context(session, facts))
+    return immediate_attestation.build_immediate_context(facts, paragraph, access.build_current_context(session, facts))
 
 
 def freeze_immediate(
@@ -459,7 +454,7 @@ def freeze_immediate(
         OMEDELBAR_JUSTERING,
         context,
         filename=f"omedelbart-justerad-{days.date_slug(facts.held_on)}-p{paragraph_facts.number}.docx",
-        signed_by=list_paragraph_signers(facts, paragraph_facts.place),
+        signed_by=immediate_attestation.list_paragraph_signers(facts, paragraph_facts.place),
         meeting_id=meeting.id,
         paragraph_id=paragraph_facts.id,
     )

@@ -32,14 +32,8 @@ from app.meetings.minutes.services.access import (
     require_writable,
 )
 from app.meetings.minutes.services.attendance.arrivals import follow_order
-from app.meetings.minutes.services.decision.decision_clauses import (
-    LockedMinutes,
-    list_typed_clauses,
-    lock_decision_for_edit,
-    replace_typed_clauses,
-    store_decision,
-    write_clauses,
-)
+from app.meetings.minutes.services.decision import decision_clauses
+from app.meetings.minutes.services.decision.decision_clauses import LockedMinutes
 from app.meetings.minutes.services.decision.rulings import drop_worded_clauses
 
 if TYPE_CHECKING:
@@ -82,7 +76,7 @@ def save_paragraph(
         DomainError: ``minutes.heading_missing`` on ``heading``; ``decision.set_by_motion``;
             ``minutes.not_open``.
     """
-    row, facts, stored = lock_decision_for_edit(session, meeting, paragraph_id, locked)
+    row, facts, stored = decision_clauses.lock_decision_for_edit(session, meeting, paragraph_id, locked)
     if not heading.strip():
         raise DomainError("minutes.heading_missing", field="heading")
     values: dict[str, object] = {
@@ -106,7 +100,7 @@ def save_paragraph(
     touched = row.from_proposal and (confirmed or draft != stored.draft)
     if touched:
         row.from_proposal = False
-    store_decision(session, row, draft, facts=facts)
+    decision_clauses.store_decision(session, row, draft, facts=facts)
     if saved_changes or touched:
         _audit_save_once(session, actor, row, saved_changes["replaced"] if saved_changes else [])
     return row
@@ -321,7 +315,7 @@ def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: a
     paragraph = add_paragraph(session, actor=actor, meeting=meeting, **values)
     for name in _LABELS:
         setattr(paragraph, name, details.get(name, ""))
-    write_clauses(paragraph, details["clauses"])
+    decision_clauses.write_clauses(paragraph, details["clauses"])
     paragraph.marked_up = details.get("marked_up", False)
     paragraph.notes_marked_up = details.get("notes_marked_up", False)
     paragraph.background_blocks = details.get("background_blocks")
@@ -334,7 +328,7 @@ def restore_paragraph(session: Session, actor: Actor, meeting: Meeting, entry: a
     if details.get("agenda_item_id") in agenda_item_ids - used_item_ids:
         paragraph.agenda_item_id = details["agenda_item_id"]
     paragraph.draft = details.get("draft")
-    store_decision(session, paragraph)
+    decision_clauses.store_decision(session, paragraph)
 
 
 def write_additions_to_agenda_decision(session: Session, *, actor: Actor | None, meeting: Meeting) -> Paragraph:
@@ -354,14 +348,14 @@ def write_additions_to_agenda_decision(session: Session, *, actor: Actor | None,
     secret = secrecy.map_grounds(session, Paragraph)
     clause = agenda_clause(added, facts.paragraphs, secret)
     row = get_editable_paragraph(session, meeting, agenda_paragraph.id)
-    typed_clauses = list_typed_clauses(session, row)
+    typed_clauses = decision_clauses.list_typed_clauses(session, row)
     other_clauses = [text for text in typed_clauses if not text.startswith(APPROVE_AGENDA)]
     if not any("”" in text for text in other_clauses):  # a reworded att-sats stays, with the headings that it quotes
         session.execute(delete(QuotedParagraph).where(QuotedParagraph.quoted_in_id == row.id))
     for addition in added:
         if addition.id not in secret:
             session.merge(QuotedParagraph(paragraph_id=addition.id, quoted_in_id=row.id))
-    replace_typed_clauses(session, row, [clause, *other_clauses])
+    decision_clauses.replace_typed_clauses(session, row, [clause, *other_clauses])
     row.from_proposal = False
     _audit_save_once(session, actor, row, [("Att-sats", text) for text in typed_clauses if text not in other_clauses])
     return row
@@ -405,4 +399,6 @@ def on_previous_meeting_changed(session: Session, meeting_id: int, update_clause
         if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
             continue
         if any(update_clause(text) != text for text in paragraph.texts):
-            replace_typed_clauses(session, paragraph, [*map(update_clause, list_typed_clauses(session, paragraph))])
+            decision_clauses.replace_typed_clauses(
+                session, paragraph, [*map(update_clause, decision_clauses.list_typed_clauses(session, paragraph))]
+            )

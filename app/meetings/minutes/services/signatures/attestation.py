@@ -39,12 +39,7 @@ from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.locking.freeze_checks import AttestedMinutes
 from app.meetings.minutes.domain.terms import ATTESTED, METHOD_SHORT, AttestationMethod
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
-from app.meetings.minutes.queries.frozen_versions import (
-    list_all_attestations,
-    list_all_versions,
-    list_audit_entries,
-    list_redacted_version_ids,
-)
+from app.meetings.minutes.queries import frozen_versions
 from app.meetings.minutes.services.access import build_secrecy_marks, lock_and_refresh_meeting, record_audit
 from app.meetings.minutes.services.decision import postponed_matters, rulings
 from app.meetings.minutes.services.paragraphs import added_files
@@ -132,7 +127,7 @@ def _attestation_log_details(attestation: Attestation) -> dict[str, Any]:
 
 def audit_imported_signatures(session: Session, actor: Actor | None, meeting: Meeting) -> None:
     """Write an audit entry for each imported signature, so that it can be verified later."""
-    for version in list_all_versions(session):
+    for version in frozen_versions.list_all_versions(session):
         if version.meeting_id != meeting.id:
             continue
         for signer, attestation in zip(version.signers, version.signatures, strict=True):
@@ -464,7 +459,7 @@ def _get_certifier(actor: Actor | None) -> tuple[str, str]:
 
 def verify_minutes(session: Session) -> list[Verification]:
     """Verify that all frozen versions and signatures are unaltered (rule ATT)."""
-    versions, attestations = list_all_versions(session), list_all_attestations(session)
+    versions, attestations = frozen_versions.list_all_versions(session), frozen_versions.list_all_attestations(session)
     version_findings = (*_check_versions(session, versions, attestations), *_check_attested_have_version(versions))
     return [
         Verification(pluralize(len(versions), "1 låst protokoll", "låsta protokoll"), version_findings),
@@ -480,10 +475,10 @@ def _check_versions(
 ) -> Iterator[Finding]:
     """Report versions whose file or logged checksum differs, or that lack a signature."""
     by_version, by_paragraph = (
-        {row.subject_id: row.details.get("sha256") for row in list_audit_entries(session, action)}
+        {row.subject_id: row.details.get("sha256") for row in frozen_versions.list_audit_entries(session, action)}
         for action in ("minutes.frozen", "minutes.frozen_at_once")
     )
-    redacted_ids = list_redacted_version_ids(session)
+    redacted_ids = frozen_versions.list_redacted_version_ids(session)
     for version in versions:
         is_redacted = version.id in redacted_ids
         place, is_current = f"minutes_version {version.id}", version.voided_at is None
@@ -522,13 +517,13 @@ def _check_signatures(
     """Compare the signatures with their versions, and with what the log says was signed."""
     log_entries = {
         (row.subject_id, row.details.get("person_id"), row.details.get("sha256")): row
-        for row in list_audit_entries(session, "minutes.attested")
+        for row in frozen_versions.list_audit_entries(session, "minutes.attested")
     }
     versions_by_id = {version.id: version for version in versions}
     # Imports used to log only their files. Minutes imported as attested were not signed here.
     imported_signed: dict[tuple[int, str], Mapping[str, Any]] = {
         (row.subject_id, sha256): {}
-        for row in list_audit_entries(session, "minutes.import")
+        for row in frozen_versions.list_audit_entries(session, "minutes.import")
         if row.details.get("state") in ATTESTED and "signatures" not in row.details
         for sha256 in row.details.get("sha256", ())
     }
