@@ -24,5 +24,5 @@ def attest_as_text(session: Session, world: World, meeting: Meeting, case_id: in
     paragraph.draft = paragraph.ruling = paragraph.agenda_item.ruling = None
     if clauses:
         write_clauses(paragraph, clauses)
-    with mock.patch.object(minutes_lock, "list_freezing_problems", return_value=[]):  # their lock only warned
+    with mock.patch.object(minutes_lock, "_run_blocking_checks", return_value=[]):  # their lock only warned
         cycle.freeze_and_sign(session, world, meeting)

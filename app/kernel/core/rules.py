@@ -257,7 +257,7 @@ MINUTES: tuple[Rule, ...] = (
         "försenat efter dag fjorton.",
         "kommunallagen 5 kap. 69 § och 6 kap. 35 §, genom lag (2003:1210) 19 §",
         (W,),
-        "meetings.minutes.domain.locking",
+        "meetings.minutes.domain.signatures.signing_deadline",
     ),
     Rule(
         "UNL",

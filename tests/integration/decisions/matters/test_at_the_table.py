@@ -56,7 +56,7 @@ def list_problems(session, meeting, paragraph):
 
 def sign_unasked(session, world, meeting):
     """Sign as the releases did whose lock asked nothing, and store the audit's findings."""
-    with mock.patch.object(minutes_lock, "list_freezing_problems", return_value=[]):
+    with mock.patch.object(minutes_lock, "_run_blocking_checks", return_value=[]):
         cycle.freeze_and_sign(session, world, meeting)
     findings = audit.list_findings(session)
     audit.store_findings(session, findings)

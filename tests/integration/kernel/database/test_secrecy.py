@@ -7,6 +7,8 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
+from app.meetings.minutes.services.decision.decision_clauses import replace_typed_clauses
+from app.meetings.agenda.queries import find_last_summons
 from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record, RecordFile
 from app.association.register.services import cases as register_cases
@@ -222,7 +224,7 @@ def test_a_copy_follows_a_later_mark_until_the_office_clears_its_own(db_session,
 def test_the_outbox_refuses_a_secret_text_and_a_secret_file(db_session, world, mark_item):
     meeting = cycle.create_summoned_meeting(db_session, world)
     mark_item(find_in_case(db_session, AgendaItem))
-    summons = make.sending.find_last_summons(db_session, meeting.id)
+    summons = find_last_summons(db_session, meeting.id)
     queue = partial(queue_mail, db_session, recipient="a@example.se", heading="Kallelse", body="Text")
     file = db_session.get_one(FileVersion, summons.file_version_id)
 
@@ -323,7 +325,7 @@ def test_a_reworded_decision_on_the_agenda_stays_secret_while_it_quotes_anything
     meeting = board.summon_and_open(db_session, world, make.create_meeting(db_session, world))
     added = do(paragraph_edits.add_paragraph, meeting=meeting, heading="Varning till Tuva", kind=ItemKind.DECISION)
     decision = do(paragraph_edits.write_additions_to_agenda_decision, meeting=meeting)
-    paragraph_edits.replace_typed_clauses(db_session, decision, [decision.texts[0].replace("godkänna", "fastställa")])
+    replace_typed_clauses(db_session, decision, [decision.texts[0].replace("godkänna", "fastställa")])
     added.heading = "Personalärende"
     do(outcomes.set_closed_doors, meeting=meeting, paragraph_id=added.id, closed=True)
 

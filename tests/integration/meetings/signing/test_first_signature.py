@@ -57,7 +57,7 @@ def sign(client, page, **changes):
 
 def get_signature(db_session, person_id):
     db_session.expire_all()
-    [version] = minutes.frozen.list_all_versions(db_session)
+    [version] = minutes.frozen_versions.list_all_versions(db_session)
     return version.signature_of(person_id)
 
 

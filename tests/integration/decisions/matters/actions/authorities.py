@@ -155,7 +155,7 @@ def sign_as_text_and_state(office, paragraph, percent):
     row = session.get_one(Paragraph, paragraph.id)
     row.draft = row.ruling = row.agenda_item.ruling = None
     earlier_release.write_clauses(row, [*ruling.clauses, "underrätta sökanden"])
-    with mock.patch.object(minutes_lock, "list_freezing_problems", return_value=[]):  # their lock only warned
+    with mock.patch.object(minutes_lock, "_run_blocking_checks", return_value=[]):  # their lock only warned
         cycle.freeze_and_sign(session, office.world, office.get_meeting(paragraph.meeting))
     paragraph.is_text, paragraph.entered = True, grant
     state_and_confirm(session, office.world, paragraph.case.case_id, ruling)

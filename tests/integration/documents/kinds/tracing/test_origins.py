@@ -17,7 +17,7 @@ from app.documents.kinds.meetings import KALLELSE, PROTOKOLL
 from app.documents.word.vocabulary import Group, Rows, as_items, as_text, is_empty
 from app.funding.agreements import documents as agreement_documents
 from app.kernel.database.storage import get_storage
-from app.meetings.agenda import documents as summons_documents
+from app.meetings.agenda.queries.summons import sent_papers
 from tests.integration.documents.kinds.tracing.origins import ORIGINS
 from tests.integration.documents.kinds.tracing.play import FIRST, SECOND, Play
 from tests.support.paper import list_notes
@@ -129,9 +129,9 @@ def test_every_printed_value_is_traced_and_a_second_meeting_asks_little(play, db
 
 @pytest.mark.thorough(reason="it traces every value in every kind of document")
 def test_a_planted_default_and_a_lost_mark_are_found(play, db_session, monkeypatch):
-    format_time_and_place = summons_documents.format_time_and_place
+    format_time_and_place = sent_papers.format_time_and_place
     monkeypatch.setattr(
-        summons_documents,
+        sent_papers,
         "format_time_and_place",
         lambda meeting: {**format_time_and_place(meeting), "detaljer": "Kaffe serveras."},
     )
