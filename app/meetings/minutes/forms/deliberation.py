@@ -44,7 +44,8 @@ from app.meetings.minutes.domain.facts import (
 )
 from app.meetings.minutes.domain.voting import ballot_results, majorities, question_wording, reservations
 from app.meetings.minutes.domain.voting.motions import MOTION_WORDS, TAKES_SIDES, list_possible_movers, motion_sentence
-from app.meetings.minutes.domain.voting.question_results import list_answers, list_pending, name_question
+from app.meetings.minutes.domain.voting.proposition_text import name_question
+from app.meetings.minutes.domain.voting.question_results import list_answers, list_pending
 from app.meetings.minutes.domain.voting.statements import STATEMENT_WORDS
 from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields

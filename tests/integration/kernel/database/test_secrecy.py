@@ -7,8 +7,6 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
-from app.meetings.minutes.services.decision.decision_clauses import replace_typed_clauses
-from app.meetings.agenda.queries import find_last_summons
 from app.association.register.domain.records import Confidentiality
 from app.association.register.models import Record, RecordFile
 from app.association.register.services import cases as register_cases
@@ -29,6 +27,7 @@ from app.kernel.mail import delivery, statuses, transport
 from app.kernel.mail.outbox import Clearance, queue_mail, to_attachment
 from app.meetings.agenda.domain.items.agenda import ItemDetails, ItemKind
 from app.meetings.agenda.models import AgendaItem, WaitingMatter
+from app.meetings.agenda.queries import find_last_summons
 from app.meetings.agenda.services.annexes import annex_files, annex_withdrawal
 from app.meetings.agenda.services.items import agenda, restore_item, waiting_matters
 from app.meetings.minutes.domain.terms import Outcome
@@ -36,6 +35,7 @@ from app.meetings.minutes.exchange import export_meeting
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import make_extract
 from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.decision.decision_clauses import replace_typed_clauses
 from app.meetings.minutes.services.paragraphs import paragraph_edits
 from tests.factories import board, cycle
 from tests.factories import meetings as make

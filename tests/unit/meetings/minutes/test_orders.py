@@ -13,7 +13,8 @@ from app.decisions.matters.services.recount import recount
 from app.meetings.minutes.domain.decision.decision_checks import decision_problems
 from app.meetings.minutes.domain.decision.decision_draft import draft_from_proposal
 from app.meetings.minutes.domain.terms import MotionKind
-from app.meetings.minutes.domain.voting.question_results import list_pending, proposition_sentences
+from app.meetings.minutes.domain.voting.proposition_text import proposition_sentences
+from app.meetings.minutes.domain.voting.question_results import list_pending
 from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION, TODAY
 from tests.integration.decisions.matters.orders import MAIN, list_possible_winners
 from tests.unit.meetings.minutes.matters import REFUSAL, finding, grant, matter, motion, option

@@ -10,7 +10,7 @@ from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes.domain.facts import PropositionFacts
 from app.meetings.minutes.domain.terms import MotionKind
 from app.meetings.minutes.domain.voting.motions import name_motion
-from app.meetings.minutes.domain.voting.question_results import proposition_sentences
+from app.meetings.minutes.domain.voting.proposition_text import proposition_sentences
 from app.meetings.minutes.domain.voting.question_wording import (
     MAIN_QUESTION,
     POINT_OF_ORDER,

@@ -12,7 +12,7 @@ from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain.attendance.presence import Attendee
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.terms import BallotKind, Choice, Majority
-from app.meetings.minutes.domain.voting import majorities, motions, question_results, question_wording
+from app.meetings.minutes.domain.voting import majorities, motions, proposition_text, question_wording
 
 CHOICE_WORDS = {Choice.YES: "Ja", Choice.NO: "Nej", Choice.ABSTAINS: "Avstår"}
 MAJORITY_WORDS = {
@@ -84,7 +84,7 @@ def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFact
 def describe_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[question_wording.Wording]:
     """Return the wording for yes and for no; a custom label never changes what was decided."""
     paragraph = facts.at(place)
-    question = question_results.name_question(
+    question = proposition_text.name_question(
         facts, paragraph, question_wording.find_question(paragraph, ballot.yes, ballot.no), ballot
     )
     sides = []

@@ -14,7 +14,7 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
 )
-from app.meetings.minutes.domain.voting import ballot_results, majorities, motions, question_results
+from app.meetings.minutes.domain.voting import ballot_results, majorities, motions, proposition_text
 from app.meetings.minutes.domain.voting.reservations import dissent_lines
 from app.meetings.minutes.domain.voting.statements import statement_lines
 
@@ -25,7 +25,7 @@ def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -
     A proposition put after a ballot is appended to that ballot's result, so that templates of any
     age keep the order.
     """
-    sentences = iter(question_results.proposition_sentences(facts, paragraph.place))
+    sentences = iter(proposition_text.proposition_sentences(facts, paragraph.place))
     before_ballots: list[str] = []
     ballot_contexts: list[dict[str, Any]] = []
     for act in paragraph.deliberation.in_turn:
@@ -132,8 +132,8 @@ def describe_act(facts: MinutesFacts, place: int, act: ActFacts) -> str:
 def _describe_proposition(facts: MinutesFacts, place: int, proposition: PropositionFacts) -> str:
     propositions = facts.at(place).deliberation.propositions
     if proposition in propositions:
-        return question_results.proposition_sentences(facts, place)[propositions.index(proposition)]
-    return question_results.word_proposition(facts, facts.at(place), proposition)
+        return proposition_text.proposition_sentences(facts, place)[propositions.index(proposition)]
+    return proposition_text.word_proposition(facts, facts.at(place), proposition)
 
 
 def _describe_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
