@@ -82,8 +82,8 @@ def list_initiatives(
 
 
 def list_all_initiatives(session: Session) -> Sequence[Initiative]:
-    """List all initiatives, each with the application that it began with."""
-    query = select(Initiative).options(joinedload(Initiative.application))
+    """List all initiatives, each with its case and the application that it began with."""
+    query = select(Initiative).options(joinedload(Initiative.application), joinedload(Initiative.case))
     return session.scalars(query.order_by(Initiative.id)).all()
 
 
