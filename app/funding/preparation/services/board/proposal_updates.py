@@ -4,7 +4,7 @@ Each wrapper computes what the application gives them before and after a change.
 new. What a person has edited stays, and the application is marked so that the office is asked to check it.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
@@ -29,7 +29,7 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.text.generated_text import follow_paragraphs
 from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.queries import list_items_about_case
-from app.meetings.agenda.queries.items.agenda import list_item_annexes
+from app.meetings.agenda.queries.items.agenda import list_annex_entities, list_item_annexes
 from app.meetings.agenda.services import update_item
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.minutes.domain.facts import WRITING_STATES
@@ -38,7 +38,7 @@ from app.meetings.minutes.services.decision.decision_clauses import lock_decisio
 from app.meetings.minutes.services.paragraphs.matter_updates import reword_rulings
 
 if TYPE_CHECKING:
-    from app.meetings.agenda.models import AgendaItem
+    from app.meetings.agenda.models import AgendaItem, Annex
     from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
@@ -80,6 +80,7 @@ def refreshing_agendas(session: Session, actor: Actor, application: Application)
         if new.background != old.background:
             heading, background = _follow_texts(application, item, old, new)
             update_item(session, actor, item, heading=heading, background=background)
+        _follow_titles(list_item_annexes(session, item), old, new)
         _follow_papers(session, actor, item, old, new)
         briefs.renew_attached_brief(session, actor, application, item)
 
@@ -92,6 +93,7 @@ def _follow_in_minutes(session: Session, application: Application, old: _Source,
             row, _, facts = lock_decision_for_edit(session, treatment.meeting, row.id)
             row.heading, row.background = _follow_texts(application, row, old, new)
             reword_rulings(session, row, facts.draft, lambda ruling: _reword(ruling, old, new))
+            _follow_titles(list_annex_entities(session, row.meeting_id), old, new)
 
 
 def follow_names_after_unlocking(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
@@ -104,7 +106,8 @@ def follow_names_after_unlocking(session: Session, _actor: Actor | None, version
         new = _read_source(session, application)
         for name in application.former_names:
             heading, background = (text.replace(application.name, name) for text in (new.heading, new.background))
-            old = replace(new, heading=heading, background=background, subject=replace(new.subject, name=name))
+            papers = {file_id: title.replace(application.name, name) for file_id, title in new.papers.items()}
+            old = _Source(heading, background, papers, replace(new.subject, name=name), new.lines)
             _follow_in_minutes(session, application, old, new)
 
 
@@ -125,18 +128,24 @@ def _reword(ruling: MatterRuling, old: _Source, new: _Source) -> MatterRuling:
     return terms.to_matter_ruling(normalise_ruling(decided, new.lines), new.subject, new.lines)
 
 
+def _follow_titles(annexes: Iterable[Annex], old: _Source, new: _Source) -> None:
+    """Give the application's annexes their new titles, except where the office has typed its own."""
+    for annex in annexes:
+        title = old.papers.get(annex.file_version_id)
+        if title is None or annex.file_version_id not in new.papers:
+            continue
+        former_titles = {f"{each}, {old.subject.name}" for each in (title, RECEIVED_TITLE)}  # of earlier releases
+        if annex.title in {title, *former_titles}:
+            annex.title = new.papers[annex.file_version_id]
+
+
 def _follow_papers(session: Session, actor: Actor, item: AgendaItem, old: _Source, new: _Source) -> None:
     """Replace, remove and add annexes. A sent annex without a successor stays until the office withdraws it."""
     added = {file_id: title for file_id, title in new.papers.items() if file_id not in old.papers}
     successors = set(added.values())
     for annex in reversed(list_item_annexes(session, item)):
         title = old.papers.get(annex.file_version_id)
-        if title is None:
-            continue
-        if annex.file_version_id in new.papers:
-            former_titles = {f"{each}, {old.subject.name}" for each in (title, RECEIVED_TITLE)}  # of earlier releases
-            if annex.title in {title, *former_titles}:
-                annex.title = new.papers[annex.file_version_id]
+        if title is None or annex.file_version_id in new.papers:
             continue
         if title.replace(old.subject.name, new.subject.name) in successors or is_unsent(item):
             annex_files.remove_annex(session, actor=actor, meeting=item.meeting, number=annex.number)

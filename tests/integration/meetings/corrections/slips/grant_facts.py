@@ -115,7 +115,8 @@ FACTS = [
         "Felnamnet",
         "Rättnamnet",
         "file:protokoll file:overenskommelse file:rekvisition page:payments.list_workbook page:grants.as_json",
-        {"on_agenda": "page:registry.case"},  # the records of earlier papers
+        # The records of earlier papers, and the annex as the signed minutes name it.
+        {"on_agenda": "page:registry.case", "decided": "page:applications.remove_file"},
         name="Rättnamnet",
     ),
     of_application(
