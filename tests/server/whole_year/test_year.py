@@ -257,7 +257,7 @@ def test_a_whole_year(klubba, caplog):  # noqa: PLR0915 -- one story, told in or
     this_year, next_year = Package(klubba, 2027), Package(klubba, 2028)
     this_year.check()
     next_year.check()
-    checks.check_register(this_year, next_year, cases={2027: 12, 2028: 2})
+    checks.check_register(this_year, next_year, cases={2027: 13, 2028: 2})
     assert this_year.read_files("*/*/*-protokoll/med-underskrifter.docx") == minutes
     assert "med högst 500 000 kr" in reading.read_pdf(this_year.read_files("*/*/*-protokoll/arkivexemplar.pdf")[0])
     assert this_year.read_files("diarium/*/*.eml") == [question]
