@@ -13,7 +13,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
 from app.records.erasure import services
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.services.passages import blank_in_log
 from tests.support import people, releases, traces

@@ -33,7 +33,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import blank_email
 from app.records.exposure.services import disclosure_check

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.personal_links.services import link_kinds
-from app.funding.calls import domain
+from app.funding.calls.domain import messages
 from app.funding.calls.domain import questions as question_rules
 from app.funding.calls.domain import word_form as word_form_rules
 from app.funding.calls.routes import calls, questions, word_form
@@ -15,7 +15,7 @@ from app.kernel.jobs import worker
 
 def init_app(app: Flask) -> None:
     link_kinds.subscribe(sign_ups.list_link_kinds)
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(messages.SENTENCES)
     errors.register_messages(question_rules.SENTENCES)
     errors.register_messages(word_form_rules.SENTENCES)
     app.register_blueprint(calls.funding)

@@ -4,7 +4,7 @@ from wtforms import HiddenField, RadioField
 from wtforms.validators import InputRequired, ValidationError
 
 from app.kernel.http.forms import Form, ReauthForm, TextField
-from app.records.erasure.domain import GROUND_LABELS, Ground, GroundKind
+from app.records.erasure.domain.grounds import GROUND_LABELS, Ground, GroundKind
 from app.records.erasure.domain.passages import MAX_LENGTH, MIN_LENGTH, Passage
 
 

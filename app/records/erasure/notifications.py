@@ -10,7 +10,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.database.erasure_log import Erasure
 from app.kernel.mail.templates import queue_rendered, render_email
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 
 
 def list_recipients(session: Session) -> dict[str, str]:

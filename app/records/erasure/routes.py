@@ -14,7 +14,7 @@ from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.records.erasure import notifications, queries, services
-from app.records.erasure.domain import ERASE_RECORDS, FIND_TEXT, GROUND_LABELS
+from app.records.erasure.domain.grounds import ERASE_RECORDS, FIND_TEXT, GROUND_LABELS
 from app.records.erasure.domain.passages import MIN_LENGTH
 from app.records.erasure.forms import BlankForm, ErasureForm, FindForm
 from app.records.erasure.queries import hits, passage_search, preview

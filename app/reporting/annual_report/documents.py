@@ -11,7 +11,7 @@ from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.swedish import capfirst
-from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain import clauses
 from app.reporting.annual_report.domain.outline import Draft
 from app.reporting.annual_report.domain.states import KIND_LABELS, Signatory, SignatureAnswer
 from app.reporting.annual_report.models import YearDocument, YearSignature
@@ -75,7 +75,7 @@ def build_final_paper(document: YearDocument, frozen: WholeDocument, regulars: S
     ``regulars`` are those of the day of the decision, and give the order.
     """
     adopted_on, sha256 = db.require(document.adopted_on), db.require(document.frozen).sha256
-    decision_text = states.format_decision_reference(document.paragraph_label, adopted_on)
+    decision_text = clauses.format_decision_reference(document.paragraph_label, adopted_on)
     state = _format_state(f"Fastställd av styrelsen, {decision_text}", document)
     signer_order = {signer.person_id: position for position, signer in enumerate(regulars)}  # the chair first
     signatures = sorted(
@@ -95,7 +95,7 @@ def build_final_paper(document: YearDocument, frozen: WholeDocument, regulars: S
 
 def build_final_stand_in(document: YearDocument, frozen: WholeDocument) -> WholeDocument:
     """Return a paper that takes as much room as the final one will, for measuring its pages. Nobody reads it."""
-    state = _format_state(f"Fastställd av styrelsen, {states.format_decision_reference('§ 00', frozen.day)}", document)
+    state = _format_state(f"Fastställd av styrelsen, {clauses.format_decision_reference('§ 00', frozen.day)}", document)
     signed = f"Skrev under {frozen.day.isoformat()} digitalt {describe_assurance('password_totp')}"
     signers = (DocumentSigner("Förnamn Efternamn", "Ledamot", signed),) * len(frozen.signers[_SPARE_LINES:])
     return replace(frozen, state=state, signers=signers, signing=_format_signing_note("0" * 64) if signers else "")

@@ -17,7 +17,7 @@ from app.kernel.database import db
 from app.kernel.mail.templates import Email, render_email, render_text
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report import queries
-from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain import clauses, states
 from app.reporting.annual_report.domain.states import DocumentState, Signatory
 from app.reporting.annual_report.models import YearDocument, YearSending
 
@@ -70,7 +70,7 @@ def render_cover_note(
         document=document,
         title=format_title_with_audits(document, title),
         kind=states.KIND_DEFINITE_FORMS[document.kind],
-        decision=states.format_decision_reference(document.paragraph_label, adopted_on),
+        decision=clauses.format_decision_reference(document.paragraph_label, adopted_on),
         is_annual=is_annual,
         discharge_request=discharge_request,
         is_to_auditor=member_id is None,

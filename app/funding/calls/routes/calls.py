@@ -15,7 +15,8 @@ from app.funding.applications.queries import calls as call_queries
 from app.funding.applications.routes import build_absolute_url, build_application_url, build_invitation_url, pages
 from app.funding.applying.services.submissions import extend_submission_deadline
 from app.funding.calls import queries, services
-from app.funding.calls.domain import CALL_WORDS, questions
+from app.funding.calls.domain import questions
+from app.funding.calls.domain.messages import CALL_WORDS
 from app.funding.calls.forms import EditCallForm, MoveForm, NewCallForm, ReopenForm
 from app.funding.calls.routes.questions import describe_form_size
 from app.funding.calls.services import notices, sign_ups

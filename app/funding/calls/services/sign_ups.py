@@ -18,8 +18,17 @@ from app.funding.applications.domain.calls import CallState
 from app.funding.applications.models import Application, Call
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts
-from app.funding.calls import domain as call_domain
 from app.funding.calls import notifications
+from app.funding.calls.domain.sign_up_limits import (
+    SIGN_UP_LIFETIME,
+    SIGN_UP_RETENTION,
+    SIGN_UP_WINDOW,
+    SIGN_UPS_IN_ALL,
+    SIGN_UPS_PER_ADDRESS,
+    SIGN_UPS_PER_EMAIL,
+    SIGN_UPS_PER_EMAIL_A_DAY,
+    SIGN_UPS_PER_NETWORK_A_DAY,
+)
 from app.funding.calls.models import SignUp
 from app.funding.calls.queries import count_sign_ups_since, find_sign_up, get_public_call
 from app.kernel.core import clock
@@ -57,15 +66,15 @@ def request_sign_up_link(
     call = get_public_call(session, call_id)
     _require_open_call(call)
     now = clock.now()
-    since = now - call_domain.SIGN_UP_WINDOW
-    if count_sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
+    since = now - SIGN_UP_WINDOW
+    if count_sign_ups_since(session, since, address=asker.address) >= SIGN_UPS_PER_ADDRESS:
         raise LimitReached("application.too_many_sign_ups")
     email = names.normalize_email(asker.email)
-    if count_sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
+    if count_sign_ups_since(session, since, email=email) >= SIGN_UPS_PER_EMAIL:
         return
-    quotas.spend(session, call_domain.SIGN_UPS_PER_NETWORK_A_DAY, asker.address)
-    quotas.spend(session, call_domain.SIGN_UPS_IN_ALL, quotas.EVERYBODY)
-    if not quotas.try_spend(session, call_domain.SIGN_UPS_PER_EMAIL_A_DAY, email):
+    quotas.spend(session, SIGN_UPS_PER_NETWORK_A_DAY, asker.address)
+    quotas.spend(session, SIGN_UPS_IN_ALL, quotas.EVERYBODY)
+    if not quotas.try_spend(session, SIGN_UPS_PER_EMAIL_A_DAY, email):
         return
     user = accounts.find_user_by_email(session, email)
     has_login = user is not None and (user.is_activated or user.closed_at is not None)
@@ -78,7 +87,7 @@ def request_sign_up_link(
         address=asker.address,
         token_hash=login_limits.hash_token(token) if token else None,
         created_at=now,
-        expires_at=now + call_domain.SIGN_UP_LIFETIME,
+        expires_at=now + SIGN_UP_LIFETIME,
     )
     session.add(sign_up_row)
     session.flush()
@@ -95,7 +104,7 @@ def _require_open_call(call: Call) -> None:
 
 def delete_old_sign_ups(session: Session) -> None:
     """Delete old sign-ups and their e-mails, whose addresses may never have been confirmed."""
-    session.execute(delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_RETENTION))
+    session.execute(delete(SignUp).where(SignUp.created_at < clock.now() - SIGN_UP_RETENTION))
     outbox.delete_orphans(session, subject_type=SignUp.__tablename__, existing_ids=select(SignUp.id))
 
 

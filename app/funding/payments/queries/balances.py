@@ -22,8 +22,10 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
+from app.funding.payments.domain import payment_plan
+from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
 from app.funding.payments.domain.early_end import compute_ceiling
+from app.funding.payments.domain.payment_plan import Due
 from app.funding.payments.models import Payment, PaymentPart
 from app.funding.payments.queries import claimed_costs
 from app.funding.payments.queries.entries import list_line_changes, list_waivers
@@ -200,7 +202,9 @@ def may_have_unrecorded_payments(session: Session, initiative: Initiative, balan
     """Return whether payments may have been made outside Klubba. It is guessed unless ``payments_missing`` says."""
     if initiative.payments_missing is not None:
         return initiative.payments_missing
-    return rules.is_probably_paid_elsewhere(balances, compute_due_now(session, initiative, balances), clock.today())
+    return payment_plan.is_probably_paid_elsewhere(
+        balances, compute_due_now(session, initiative, balances), clock.today()
+    )
 
 
 def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, int]:
@@ -223,7 +227,7 @@ def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, in
 def compute_due_now(session: Session, initiative: Initiative, balances: Account) -> Due:
     """Return the amount that the payment plan lets the owner request today."""
     plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
-    return rules.compute_due(balances, plan, clock.today())
+    return payment_plan.compute_due(balances, plan, clock.today())
 
 
 def get_account_version(session: Session, initiative: Initiative) -> int:

@@ -14,6 +14,7 @@ from app.funding.agreements.queries import map_imported_payments
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments.domain import account as rules
+from app.funding.payments.domain import payment_plan
 from app.kernel.core import clock
 
 
@@ -42,4 +43,4 @@ def find_next_payment_day(session: Session, initiative: Initiative, account: rul
     if not has_agreed_plan(session, initiative):
         return None
     plan = [(payment.due_on, payment.ore) for payment in grant_queries.list_planned_payments(session, initiative)]
-    return rules.find_next_payment_day(account, plan, clock.today())
+    return payment_plan.find_next_payment_day(account, plan, clock.today())

@@ -16,8 +16,9 @@ from app.funding.applications.queries.doubts import IN_DOUBT, list_doubts
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain import requests as request_rules
-from app.funding.payments.domain.account import Account, Due, Key, compute_ahead_of_plan, spread_over_lines
+from app.funding.payments.domain.account import Account, Key, spread_over_lines
 from app.funding.payments.domain.debt import Debt
+from app.funding.payments.domain.payment_plan import Due, compute_ahead_of_plan
 from app.funding.payments.domain.requests import RequestEvent, RequestState
 from app.funding.payments.domain.review import describe_early_money
 from app.funding.payments.models import PaymentRequest

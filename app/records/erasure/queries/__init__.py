@@ -13,7 +13,7 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.database.erasure_log import Erasure
 from app.meetings.agenda.models import Annex, Meeting
-from app.records.erasure.domain import GroundKind, Protection
+from app.records.erasure.domain.grounds import GroundKind, Protection
 from app.records.erasure.queries.protection import find_file_protection, find_record_protection
 
 

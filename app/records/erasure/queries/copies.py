@@ -19,7 +19,7 @@ from app.kernel.database import erasure
 from app.kernel.database.audit_log import AuditEntry, HasIdentity
 from app.kernel.database.storage import get_storage
 from app.kernel.mail import outbox
-from app.records.erasure import domain
+from app.records.erasure.domain import redaction
 from app.records.erasure.queries.links import Ref, find_row, map_owners
 from app.records.erasure.queries.traces import find_report
 from app.records.record_requests import queries as requests
@@ -81,13 +81,13 @@ def _collect_copies(session: Session, cells: Sequence[Cell], texts: Sequence[str
             entry
             for subject in subjects
             for entry in _list_log_entries(session, subject)
-            if domain.is_quoted_in_log(entry.sentence, entry.details, texts)
+            if redaction.is_quoted_in_log(entry.sentence, entry.details, texts)
         ],
         emails=[
             message
             for subject in subjects
             for message in outbox.messages_about(session, subject_type=subject.table, subject_id=subject.key)
-            if domain.redact_passages(message.body, texts, "") != message.body
+            if redaction.redact_passages(message.body, texts, "") != message.body
         ],
         texts=texts,
     )

@@ -21,7 +21,7 @@ from app.kernel.database.holds import Erased, Holding
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange, MinutesVersion, Paragraph
-from app.records.erasure.domain import Fate, choose_fate_tag
+from app.records.erasure.domain.grounds import Fate, choose_fate_tag
 from app.records.erasure.domain.passages import Excerpt, Passage
 from app.records.erasure.queries import passage_search
 from app.records.erasure.queries.choices import COPY_TABLES, Choice, fold, list_choices

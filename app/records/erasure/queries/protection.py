@@ -15,7 +15,7 @@ from app.kernel.database import db, memo
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.minutes.models import MinutesVersion
-from app.records.erasure.domain import Protection, is_within_bookkeeping_term
+from app.records.erasure.domain.grounds import Protection, is_within_bookkeeping_term
 from app.records.record_requests.queries import select_awaited_record_ids
 
 # References from these tables allow erasure. Any unlisted table protects its files.

@@ -26,7 +26,7 @@ from app.meetings.agenda.models import Annex, Meeting, Summons
 from app.meetings.agenda.queries.items.agenda import ITEM_REMOVED
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.packets.models import Packet
-from app.records.erasure import domain
+from app.records.erasure.domain import redaction
 
 _RENAMED = "agenda.annex_renamed"
 # Log entries about a file whose subject is the meeting, application or decision that has it.
@@ -50,7 +50,7 @@ Subject = tuple[str, int]  # a table and an id, as the log names them
 class Traces:
     """What an erasure of one file changes besides the file itself."""
 
-    identity: domain.FileIdentity
+    identity: redaction.FileIdentity
     titled_rows: Sequence[Annex | ApplicationFile | PerCapsulamPaper]
     log_entries: Sequence[AuditEntry]
     submissions: Sequence[Submission]
@@ -76,7 +76,7 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
         *_find_meetings_with_removed_item(session, file),
     }
     entries = _list_file_entries(session, subjects)
-    titles = domain.follow_renames(
+    titles = redaction.follow_renames(
         {
             file.document.title,
             *(row.title for row in titled_rows),
@@ -85,7 +85,7 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
         },
         [entry.sentence for entry in entries if entry.action == _RENAMED],
     )
-    identity = domain.FileIdentity(file.sha256, file.filename, titles, _find_twin_titles(session, file) - titles)
+    identity = redaction.FileIdentity(file.sha256, file.filename, titles, _find_twin_titles(session, file) - titles)
     meeting_ids = {row_id for table, row_id in subjects if table == "meeting"}
     return Traces(
         identity=identity,
@@ -117,7 +117,7 @@ def _find_twin_titles(session: Session, file: FileVersion) -> frozenset[str]:
 
 def _entry_names_file(entry: AuditEntry, file: FileVersion, titles: Collection[str]) -> bool:
     if entry.action != ITEM_REMOVED:
-        return domain.is_quoted(entry.sentence, titles)
+        return redaction.is_quoted(entry.sentence, titles)
     # The entry keeps a removed item whole, with its annexes' titles, so that it can be put back.
     if "papers" in entry.details:
         return any(file_id == file.id for _, file_id, _ in entry.details["papers"])
@@ -140,7 +140,7 @@ def _find_logged_subjects(session: Session, file: FileVersion) -> set[Subject]:
         if entry.subject_type == "file_version":
             is_stored = True
         elif entry.details.get("file_version_id") == file.id or (
-            is_stored and domain.is_quoted(entry.sentence, [file.document.title])
+            is_stored and redaction.is_quoted(entry.sentence, [file.document.title])
         ):
             return {(entry.subject_type, entry.subject_id)}
     return set()
@@ -156,7 +156,7 @@ def _list_file_entries(session: Session, subjects: Collection[Subject]) -> list[
 
 
 def _list_submissions(
-    session: Session, file: FileVersion, attachments: Sequence[ApplicationFile], identity: domain.FileIdentity
+    session: Session, file: FileVersion, attachments: Sequence[ApplicationFile], identity: redaction.FileIdentity
 ) -> list[Submission]:
     """List the submissions that list the file; none unless it is in the register."""
     statement = select(Submission).where(
@@ -166,12 +166,12 @@ def _list_submissions(
     return [
         submission
         for submission in session.scalars(statement.order_by(Submission.id))
-        if domain.redact_file_lists(submission.content, identity) != submission.content
+        if redaction.redact_file_lists(submission.content, identity) != submission.content
     ]
 
 
 def _list_documents_listing_file(
-    session: Session, file: FileVersion, identity: domain.FileIdentity
+    session: Session, file: FileVersion, identity: redaction.FileIdentity
 ) -> list[FileVersion]:
     """List the summonses and payment requests, in every version, that were sent with the file."""
     record_ids = select(RecordFile.record_id).filter_by(file_version_id=file.id)
@@ -186,7 +186,7 @@ def _list_documents_listing_file(
     return [
         version
         for version in session.scalars(statement.order_by(FileVersion.id))
-        if version.data and domain.redact_file_lists(version.data, identity) != version.data
+        if version.data and redaction.redact_file_lists(version.data, identity) != version.data
     ]
 
 

@@ -20,8 +20,9 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import Erasure
-from app.records.erasure import domain, queries
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure import queries
+from app.records.erasure.domain import grounds
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.notifications import notify_chair
 from app.records.erasure.queries import Plan
 from app.records.erasure.queries.copies import list_release_approvals
@@ -93,7 +94,7 @@ def _erase_earlier_wording(session: Session, actor: Actor, plan: Plan, ground: G
 
 def _execute_plan(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
     """Check the plan, record and audit the erasure, erase its files, request compaction."""
-    domain.require_valid_ground(ground)
+    grounds.require_valid_ground(ground)
     if plan.protection is not None:
         raise DomainError("erasure.protected", reason=plan.protection.value)
     if ground.kind is GroundKind.PLAN and any(map(is_recent_bookkeeping, plan.files)):
@@ -126,7 +127,7 @@ def confirm_and_erase(
     session: Session, *, actor: Actor, plan: Plan, ground: Ground, credentials: Mapping[str, str]
 ) -> Erasure:
     """Confirm the actor with two factors, erase, and notify the chair."""
-    domain.require_valid_ground(ground)
+    grounds.require_valid_ground(ground)
     check_typed_text(session, get_association(session), reference=ground.reference)
     statement = f"Jag gallrar {plan.subject}"
     confirm_strongly(session, actor=actor, bound_to=plan.sha256, statement=statement, **credentials)

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.database import audit_log, erasure, wordings
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
-from app.records.erasure.domain import redact_passages
+from app.records.erasure.domain.redaction import redact_passages
 from app.records.erasure.queries.copies import Copies
 from app.records.erasure.services.emails import stop_email
 

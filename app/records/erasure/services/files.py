@@ -13,7 +13,7 @@ from app.kernel.core import clock
 from app.kernel.database import erasure, wordings
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.text.rich.stored_text import pack_texts, unpack_texts
-from app.records.erasure.domain import FileIdentity, redact_file_lists, redact_report, replace_checksum
+from app.records.erasure.domain.redaction import FileIdentity, redact_file_lists, redact_report, replace_checksum
 from app.records.erasure.queries import traces as queries
 from app.records.erasure.queries.copies import find_copies, list_release_approvals
 from app.records.erasure.services.copies import blank_approvals, blank_copies

@@ -21,8 +21,8 @@ from app.kernel.database import audit_log, db, erasure, holds
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.text.rich.stored_text import BLOCKS_SUFFIX
 from app.kernel.text.swedish import join_words
-from app.records.erasure import domain
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain import grounds
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.notifications import notify_chair
 from app.records.erasure.queries import traces
@@ -100,7 +100,7 @@ def _describe(hits: Sequence[Hit]) -> str:
 
 
 def _require_usable_ground(session: Session, findings: Findings, ground: Ground) -> None:
-    domain.require_valid_ground(ground)
+    grounds.require_valid_ground(ground)
     passage = findings.passage
     if word := passage.find_repeated_word(ground.reference):
         raise DomainError("erasure.reference_has_passage", field="reference", word=word)

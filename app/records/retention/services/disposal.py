@@ -13,7 +13,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.erasure import request_compaction
 from app.kernel.database.erasure_log import Erasure
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services.emails import blank_email
 from app.records.retention import queries, services
 from app.records.retention.domain import DueItem

@@ -11,7 +11,7 @@ from app.kernel.database import audit_log, erasure
 from app.kernel.database.erasure_log import ERASED_NAME, Erasure
 from app.kernel.mail import outbox
 from app.records.erasure import services as erasure_services
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.retention import services
 from app.records.retention.domain.kinds import UNUSED_LOGIN_MONTHS
 from app.records.retention.queries import unsent as queries

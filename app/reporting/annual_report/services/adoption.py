@@ -26,7 +26,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.services.annexes.annex_files import attach_stored_files, edit_annex
 from app.reporting.annual_report import documents, notifications, queries
-from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain.clauses import build_agenda_background, build_proposed_clauses
 from app.reporting.annual_report.domain.states import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit, transition
@@ -158,7 +158,7 @@ def clear_paragraph(document: YearDocument) -> None:
 
 def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
     """Return the adoption or the rejection of the file that is frozen now."""
-    clauses = states.build_proposed_clauses(document.kind, document.year)
+    clauses = build_proposed_clauses(document.kind, document.year)
     if verdict is Verdict.REJECT:
         clauses = (f"inte {clauses[0]}",)
     elif document.replaces:
@@ -167,7 +167,7 @@ def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
 
 
 def _build_agenda_matter(session: Session, document: YearDocument) -> AgendaMatter:
-    background = states.build_agenda_background(document.kind, document.year)
+    background = build_agenda_background(document.kind, document.year)
     return AgendaMatter(
         db.require(document.case_id),
         document.title,

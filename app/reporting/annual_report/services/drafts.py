@@ -19,7 +19,7 @@ from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import unmark_duty
 from app.reporting.annual_report import notifications, queries
-from app.reporting.annual_report.domain import figures, initiatives, outline, states
+from app.reporting.annual_report.domain import clauses, figures, initiatives, outline, states
 from app.reporting.annual_report.domain.states import DocumentState
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit
@@ -346,7 +346,7 @@ def begin_correction(session: Session, *, actor: Actor, document_id: int, reason
         explanations=dict(original.explanations),
         initiative_reviews=dict(original.initiative_reviews),
         clauses=[],
-        replaces=states.format_decision_reference(original.paragraph_label, original.adopted_on),
+        replaces=clauses.format_decision_reference(original.paragraph_label, original.adopted_on),
         sections=_copy_sections_with_text(original, original.year),
     )
     correction.pictures = _copy_pictures(original, correction)

@@ -11,7 +11,7 @@ from app.finance.budget.services import effects as budget_effects
 from app.finance.statements.domain import PaperKind
 from app.kernel.core.actor import Actor
 from app.reporting.annual_report import notifications, queries
-from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain import clauses
 from app.reporting.annual_report.domain.states import DocumentEvent
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import signatures, transition
@@ -20,7 +20,7 @@ from app.reporting.annual_report.services.adoption import return_to_draft
 
 def refer_back(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
     """Turn a proposal that the board did not adopt back into a draft."""
-    decision_text = states.format_decision_reference(decision.paragraph_label, decision.meeting_on)
+    decision_text = clauses.format_decision_reference(decision.paragraph_label, decision.meeting_on)
     reason = f"Styrelsen beslutade i {decision_text} att {' och att '.join(decision.clauses)}".rstrip(".") + "."
     message = f"låste upp dokumentet, som inte fastställdes i {decision_text}"
     return_to_draft(session, actor, document, message, sent_back=reason if decision.clauses else "")
@@ -29,7 +29,7 @@ def refer_back(session: Session, actor: Actor | None, document: YearDocument, de
 def adopt_document(session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded) -> None:
     """Adopt a document and any held budget; then request signatures, or finalize."""
     day = decision.meeting_on
-    decision_text = states.format_decision_reference(decision.paragraph_label, day)
+    decision_text = clauses.format_decision_reference(decision.paragraph_label, day)
     document.adopted_on = date(day.year, day.month, day.day)
     message = f"registrerade att styrelsen fastställde dokumentet i {decision_text}"
     transition(session, actor, document, DocumentEvent.ADOPT, message)

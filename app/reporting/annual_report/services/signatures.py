@@ -26,7 +26,7 @@ from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.calendar.domain import DutyKind
 from app.meetings.calendar.services import mark_duty
 from app.reporting.annual_report import documents, notifications, queries
-from app.reporting.annual_report.domain import states
+from app.reporting.annual_report.domain import clauses
 from app.reporting.annual_report.domain.states import DocumentEvent, DocumentState, Signatory, SignatureAnswer
 from app.reporting.annual_report.models import YearDocument, YearSignature
 from app.reporting.annual_report.queries.signers import list_board_regulars, list_excusable_signers, list_paper_signers
@@ -175,7 +175,7 @@ def _finalize_if_fully_signed(session: Session, actor: Actor, document: YearDocu
         year=document.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
         done_on=document.signed_on,
-        reference=states.format_decision_reference(document.paragraph_label, db.require(document.adopted_on)),
+        reference=clauses.format_decision_reference(document.paragraph_label, db.require(document.adopted_on)),
     )
     record_arrival(session, actor=actor, about=document, text=f"{document.title} är undertecknad.", path=document.path)
 

@@ -24,7 +24,7 @@ from app.kernel.text.swedish import format_day, join_words
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import NOT_OURS
 from app.reporting.annual_report import queries as annual_report_queries
-from app.reporting.annual_report.domain import progress, states
+from app.reporting.annual_report.domain import clauses, progress, states
 from app.reporting.year_end import domain, queries
 from app.reporting.year_end.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, MissingItem, Stage
 from app.reporting.year_end.queries import Year
@@ -48,7 +48,7 @@ def document_link(document: YearDocument) -> PanelLink:
     return PanelLink(
         states.KIND_LABELS[document.kind],
         path_if_allowed(document.path, document),
-        states.format_decision_reference(document.paragraph_label, adopted_on) if adopted_on else "",
+        clauses.format_decision_reference(document.paragraph_label, adopted_on) if adopted_on else "",
         states.STATE_LABELS[document.state],
         states.STATE_MARKS[document.state],
     )

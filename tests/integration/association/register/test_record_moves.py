@@ -16,7 +16,7 @@ from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_chain, audit_log, db
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
 from app.records.retention.domain import Term

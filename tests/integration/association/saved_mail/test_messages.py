@@ -22,7 +22,7 @@ from app.kernel.text import emails
 from app.meetings.agenda.models import Annex
 from app.meetings.agenda.services.items import agenda
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.site.search import wiring as search
 from tests.factories import applications, meetings, saved_mail
 from tests.support import traces

@@ -35,7 +35,7 @@ from app.meetings.minutes.services.decision import outcomes
 from app.meetings.minutes.services.decision.rulings import set_ruling
 from app.meetings.minutes.services.locking import minutes_lock
 from app.records.archive.queries import rows as archive
-from app.records.erasure.domain import Protection
+from app.records.erasure.domain.grounds import Protection
 from app.records.erasure.queries.protection import find_file_protection
 from tests.factories import cycle, immediately
 from tests.factories.deciding import decide, finish, list_waiting, mark_secret, open_at, take_up_first, write_clauses

@@ -11,7 +11,7 @@ from app.documents.screening.models import FileScan
 from app.documents.screening.services.scan_job import ensure_scanned, scan_next_file
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive_content import SensitiveKind, scan_text
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from tests.support import tampering
 from tests.support.races import overtaken

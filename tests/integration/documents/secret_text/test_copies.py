@@ -30,7 +30,7 @@ from app.meetings.agenda.models import Annex
 from app.meetings.agenda.queries.summons.personal_links import compute_withheld
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure import queries as exposures
 from app.records.exposure.services.disclosure_check import run_check, run_check_if_due

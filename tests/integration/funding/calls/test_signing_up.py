@@ -12,7 +12,7 @@ from app.association.organisation.queries import seats as seat_queries
 from app.funding.applications.domain.call_form import Requirement, TailoredForm, serialize_form
 from app.funding.applications.models import Application, Call, Collaborator
 from app.funding.applications.queries import get_answers
-from app.funding.calls.domain import SIGN_UPS_PER_ADDRESS, SIGN_UPS_PER_EMAIL
+from app.funding.calls.domain.sign_up_limits import SIGN_UPS_PER_ADDRESS, SIGN_UPS_PER_EMAIL
 from app.funding.calls.models import SignUp
 from app.funding.calls.services import sign_ups
 from app.kernel.core import clock as kernel_clock

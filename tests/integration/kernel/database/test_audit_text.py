@@ -11,7 +11,7 @@ from app.kernel.core import clock
 from app.kernel.database import audit_chain, audit_log, db, erasure
 from app.kernel.database.audit_log import AuditEntry, StateChange
 from app.kernel.database.audit_text import AuditText
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.services import record_act
 from app.records.erasure.services.passages import blank_in_log

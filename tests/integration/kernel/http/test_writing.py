@@ -23,7 +23,7 @@ from app.meetings.agenda.models import AgendaItem
 from app.meetings.minutes.forms import ParagraphForm
 from app.meetings.reader.routes.note_form import NoteForm
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.retention.services.unsent import delete_draft
 from app.reporting.annual_report import forms as annual_report
 from tests.factories import cycle, meetings, year_documents

@@ -26,7 +26,7 @@ from app.meetings.agenda.services.summons import send_summons
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services.decision.outcomes import set_outcome
 from app.meetings.packets.services import build_job
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
 from app.records.erasure.services import erase_record

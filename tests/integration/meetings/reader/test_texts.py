@@ -22,7 +22,7 @@ from app.meetings.agenda.routes.annexes import annex_pages
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
 from app.meetings.reader.routes import file_texts
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import files as erasing
 from app.records.erasure.services import record_act
 from tests.factories import meetings as make

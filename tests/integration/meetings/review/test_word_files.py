@@ -21,7 +21,7 @@ from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.paragraphs import paragraph_edits
 from app.meetings.review import queries
 from app.meetings.review.services.word_files import add_edits, apply_edit, read_edits
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import record_act
 from tests.factories import cycle, immediately
 from tests.support.snapshots import snapshot

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from app.association.register.models import Record
 from app.association.register.services import cases as register_cases
 from app.kernel.database import audit_chain
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.site.search import wiring as search
 
 NAME, DIAGNOSIS = "Påhittsdotter", "Hittepasjukan"

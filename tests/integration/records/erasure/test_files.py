@@ -25,7 +25,7 @@ from app.meetings.agenda.services.items import agenda
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
 from app.records.erasure import queries, services
-from app.records.erasure.domain import Ground, GroundKind, Protection
+from app.records.erasure.domain.grounds import Ground, GroundKind, Protection
 from tests.factories import cycle, economy, meetings
 from tests.factories import reports as report_factories
 from tests.factories.applications import create_application

@@ -43,7 +43,7 @@ from app.meetings.packets import services as packets
 from app.meetings.reader.models import PrivateNote
 from app.meetings.review.models import REMOVED_COMMENT
 from app.meetings.review.services import drafts
-from app.records.erasure.domain import Fate, Ground, GroundKind
+from app.records.erasure.domain.grounds import Fate, Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries import passage_search
 from app.records.erasure.queries.hits import find_passage

@@ -11,7 +11,7 @@ from app.association.saved_mail import services as saved_mail_services
 from app.documents.screening.models import FileScan
 from app.documents.screening.services.scan_job import scan_next_file
 from app.kernel.text.emails import read_message
-from app.records.erasure.domain import Fate
+from app.records.erasure.domain.grounds import Fate
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries import passage_search
 from app.records.erasure.queries.hits import find_passage

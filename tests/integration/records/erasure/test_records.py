@@ -19,7 +19,7 @@ from app.kernel.database import audit_chain, audit_log, db
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure
 from app.kernel.ops import cleanup, file_lock
 from app.records.erasure import queries, services
-from app.records.erasure.domain import Protection
+from app.records.erasure.domain.grounds import Protection
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.integration.records.erasure.conftest import CERTIFICATE, DIAGNOSIS, GROUND, NAME

@@ -13,7 +13,7 @@ from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
 from app.meetings.agenda.models import AgendaItem
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure import queries
 from app.records.exposure.services.disclosure_check import run_check, run_check_if_due

@@ -22,7 +22,7 @@ from app.kernel.database.erasure_log import ERASED_TEXT
 from app.kernel.mail.outbox import OutboxMessage, queue_mail
 from app.kernel.mail.templates import Email
 from app.meetings.reader.models import PrivateNote
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import record_act
 from app.records.erasure.services.emails import blank_email
 from app.records.personal_data.queries import list_person_data

@@ -23,7 +23,7 @@ from app.kernel.mail import outbox as mail
 from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.services.items.agenda import add_item
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind, Protection
+from app.records.erasure.domain.grounds import Ground, GroundKind, Protection
 from app.records.record_requests import domain, queries, routes, services
 from app.records.record_requests.domain import Answer, AppealResult, Delivery, Outcome, Step
 from app.records.record_requests.models import RecordRequest

@@ -13,7 +13,7 @@ from app.association.register.services import cases as register_cases
 from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.kernel.core.errors import DomainError
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services import erase_record
 from app.records.exposure.queries import list_exposures
 from app.records.exposure.services.disclosure_check import run_check

@@ -20,7 +20,7 @@ from app.meetings.agenda.services.items import agenda
 from app.meetings.legacy_minutes import services as legacy_minutes
 from app.meetings.legacy_minutes.domain import EarlierFacts
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.site.search import wiring
 from app.site.search.domain import FileState, split_passages
 from app.site.search.models import SearchFile, SearchPassage

@@ -8,7 +8,7 @@ from app.kernel.database import db
 from app.meetings.agenda.services.annexes import annex_files
 from app.meetings.agenda.services.items import agenda
 from app.records.erasure import services as erasure
-from app.records.erasure.domain import Ground, GroundKind
+from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.site.search import services
 from app.site.search.domain import Kind
 from app.site.search.models import SearchTerm

@@ -7,6 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.funding.payments.domain import account as rules
+from app.funding.payments.domain import payment_plan
 from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
 from app.funding.payments.domain.debt import Debt, OpenClaim, split_repayment, validate_repaid_lines
 from app.funding.payments.domain.requests import (
@@ -102,9 +103,9 @@ def test_the_oldest_decision_pays_first_and_the_latest_is_repaid_first():
 def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
     spring, autumn = date(2017, 3, 31), date(2017, 9, 1)
     plan = [(spring, 600), (autumn, 400)]
-    assert rules.compute_due(account(), plan, date(2017, 2, 28)) == (0, None)
-    assert rules.compute_due(account(), plan, date(2017, 3, 1)) == (600, spring)
-    assert rules.compute_due(account(paid=700), plan, autumn) == (300, autumn)
+    assert payment_plan.compute_due(account(), plan, date(2017, 2, 28)) == (0, None)
+    assert payment_plan.compute_due(account(), plan, date(2017, 3, 1)) == (600, spring)
+    assert payment_plan.compute_due(account(paid=700), plan, autumn) == (300, autumn)
 
 
 @given(st.lists(st.integers(1, 10**9), min_size=1, max_size=6), st.integers(1, 10**9))
@@ -144,10 +145,10 @@ def test_no_more_is_suggested_than_a_sent_report_says_was_used():
 def test_what_a_year_has_lost_is_not_offered_from_the_next(staff):
     money, today = account(paid=300, **staff), date(2018, 1, 10)
     plan = [(date(2017, 2, 15), 1000), (date(2018, 2, 15), 300), (date(2018, 8, 15), 200)]
-    due = rules.compute_due(money, plan, today)
+    due = payment_plan.compute_due(money, plan, today)
     assert rules.spread_over_lines(money, due.ore) == {STAFF: 400, RENT: 200}
-    assert rules.compute_ahead_of_plan(money, due, {STAFF: 400, NEXT: 100}) == {2018: 100}
-    assert rules.compute_due(money, plan, date(2018, 2, 1)).ore == 600 + 300
+    assert payment_plan.compute_ahead_of_plan(money, due, {STAFF: 400, NEXT: 100}) == {2018: 100}
+    assert payment_plan.compute_due(money, plan, date(2018, 2, 1)).ore == 600 + 300
 
 
 def test_rule_back_what_is_owed_is_counted_off_what_is_left():

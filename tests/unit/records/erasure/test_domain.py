@@ -4,10 +4,11 @@ import pytest
 
 from app.documents.files.domain import ERASED_FILENAME, ERASED_SHA256
 from app.kernel.core.errors import DomainError
-from app.records.erasure import domain
-from app.records.erasure.domain import Fate, Ground, GroundKind, choose_fate_tag, redact_passages
+from app.records.erasure.domain import grounds, redaction
+from app.records.erasure.domain.grounds import Fate, Ground, GroundKind, choose_fate_tag
+from app.records.erasure.domain.redaction import redact_passages
 
-FILE = domain.FileIdentity("a" * 64, "intyg.pdf", frozenset({"Intyg"}), frozenset({"Kopia"}))
+FILE = redaction.FileIdentity("a" * 64, "intyg.pdf", frozenset({"Intyg"}), frozenset({"Kopia"}))
 
 
 def test_renames_are_followed_both_ways_and_no_further():
@@ -16,13 +17,13 @@ def test_renames_are_followed_both_ways_and_no_further():
         "döpte om bilagan ”Intyg ”B”” till ”Underlag”",
         "döpte om bilagan ”Budget” till ”Budget 2027”",
     ]
-    assert domain.follow_renames({"Underlag"}, sentences) == {"Anna", "Intyg ”B”", "Underlag"}
+    assert redaction.follow_renames({"Underlag"}, sentences) == {"Anna", "Intyg ”B”", "Underlag"}
 
 
 def test_only_a_whole_title_counts_as_quoted():
-    assert domain.is_quoted("tog bort bilagan ”Intyg”", {"Intyg"})
-    assert domain.is_quoted("lade till handlingen Intyg", {"Intyg"})
-    assert not domain.is_quoted("tog bort bilagan ”Intyg 2”", {"Intyg"})
+    assert redaction.is_quoted("tog bort bilagan ”Intyg”", {"Intyg"})
+    assert redaction.is_quoted("lade till handlingen Intyg", {"Intyg"})
+    assert not redaction.is_quoted("tog bort bilagan ”Intyg 2”", {"Intyg"})
 
 
 def test_only_the_files_own_entries_are_blanked():
@@ -40,7 +41,7 @@ def test_only_the_files_own_entries_are_blanked():
     }
     blanked = {"titel": "Gallrad fil", "text": "Bilaga 1, Gallrad fil", "sha256": ERASED_SHA256}
 
-    assert domain.redact_file_lists(data, FILE) == {
+    assert redaction.redact_file_lists(data, FILE) == {
         "rubrik": "Intyg",
         "arenden": [{"bilagor": [renamed | blanked, *others]}],
         "ovriga_bilagor": [{"nr": "5", "titel": "Gallrad fil"}],
@@ -57,7 +58,7 @@ def test_short_text_is_blanked_only_as_a_whole_line_or_after_a_colon():
 @pytest.mark.parametrize(("kind", "reference"), [(GroundKind.DECISION, " "), (GroundKind.NEVER_SENT, "§ 4")])
 def test_a_ground_needs_a_reference_and_a_kind_that_a_person_may_choose(kind, reference):
     with pytest.raises(DomainError, match="reference_missing"):
-        domain.require_valid_ground(Ground(kind, reference))
+        grounds.require_valid_ground(Ground(kind, reference))
 
 
 @pytest.mark.parametrize(
