@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain.states import KIND_PATHS
 from app.reporting.annual_report.models import YearDocument

@@ -18,7 +18,7 @@ from app.funding.applications.services import advance_application
 from app.funding.initiatives import services
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_initiative, sum_granted
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries import open_data as open_data_queries

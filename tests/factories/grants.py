@@ -12,7 +12,7 @@ from app.funding.agreements.domain.states import SignedBy
 from app.funding.agreements.queries.drafts import read_terms
 from app.funding.applications.models import Application
 from app.funding.initiatives import services as initiatives
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_initiative
 from app.kernel.core import clock
 from app.meetings.agenda.domain.items.agenda import ItemKind

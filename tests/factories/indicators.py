@@ -6,7 +6,8 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.reporting.surveys import services
-from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue
+from app.reporting.surveys.domain import catalogue
+from app.reporting.surveys.domain.survey import AskedQuestion, SurveyEvent
 from app.reporting.surveys.services import answers as answer_services
 
 _FIRST = catalogue.NATIONAL["1.ongoing"]

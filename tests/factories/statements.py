@@ -14,8 +14,8 @@ from app.finance.statements.domain import (
     operations,
 )
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
-from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import build_funded_activity
+from app.funding.ledger.domain.entries import Entry, Stage
 
 KR = 100
 NAMES = {1: "Växthuset", 2: "Samkraft"}

@@ -5,12 +5,13 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
-from app.reporting.surveys import domain, queries, services
-from app.reporting.surveys.domain import SurveyEvent, catalogue
+from app.reporting.surveys import queries, services
+from app.reporting.surveys.domain import catalogue
 from app.reporting.surveys.domain.counts import Answered
+from app.reporting.surveys.domain.survey import SurveyEvent, filter_group_questions
 from app.reporting.surveys.models import SurveyInvitation
 
-QUESTIONS = domain.filter_group_questions("ongoing", catalogue.QUESTIONS)
+QUESTIONS = filter_group_questions("ongoing", catalogue.QUESTIONS)
 FIRST, YES_OR_NO = QUESTIONS[0], QUESTIONS[3]
 
 

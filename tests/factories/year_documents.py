@@ -10,7 +10,7 @@ from app.devtools.seed_files import one_page_pdf
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
 from app.finance.books.domain.states import AccountChart
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core import clock
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain import outline

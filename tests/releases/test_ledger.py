@@ -23,7 +23,7 @@ from app.finance.activities.queries import list_projects
 from app.finance.books.queries import find_outcome
 from app.finance.statements import queries as statements
 from app.funding.initiatives.queries import list_all_initiatives
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.kernel.core import clock
 from app.kernel.database import db
 from tests.conftest import build_settings, prepare_app

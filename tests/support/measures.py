@@ -7,7 +7,7 @@ import openpyxl
 from docx import Document
 
 from app.finance.ledger.queries import read_ledger
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import build_initiative_activity
 
 

@@ -16,7 +16,7 @@ from app.devtools.demo import following_goals, frozen_on
 from app.devtools.demo.reporting import invented
 from app.devtools.demo.surveys import invent_counts
 from app.finance.activities.services import store_activity
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives import services as initiative_services
@@ -34,7 +34,8 @@ from app.reporting.annual_report.domain.outline import AnnexKind
 from app.reporting.annual_report.services import contents, drafts
 from app.reporting.indicators import services as indicators
 from app.reporting.surveys import services as surveys
-from app.reporting.surveys.domain import SurveyEvent, catalogue
+from app.reporting.surveys.domain import catalogue
+from app.reporting.surveys.domain.survey import SurveyEvent
 from app.reporting.surveys.services import answers as answer_services
 
 _OWN_PROJECTS = {"Kunskapsdagar": InitiativeDirection.STRUCTURAL, "Hälsolyftet": InitiativeDirection.INDIVIDUAL}

@@ -15,7 +15,7 @@ from app.devtools.demo.play import Player
 from app.devtools.seed_files import one_page_pdf
 from app.documents.files import domain
 from app.documents.files import services as files
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.services.contents_pages import measuring_in_place
 from app.kernel.database import memo
 from app.reporting.annual_report import queries, services

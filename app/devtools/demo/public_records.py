@@ -15,8 +15,8 @@ from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
 from app.records.record_requests.services import answers
 from app.records.retention import services as retention
-from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import Disposable
+from app.records.retention.domain.terms import Term
 
 
 def play_public_records(session: Session, office: Actor, today: date) -> None:

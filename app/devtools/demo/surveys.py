@@ -11,9 +11,10 @@ from app.devtools.seed_files import read_seed
 from app.kernel.core.actor import Actor
 from app.reporting.indicators import services as results
 from app.reporting.indicators.domain.entries import FigureEntry, Source, fingerprint
-from app.reporting.surveys import domain, services
-from app.reporting.surveys.domain import AskedQuestion, SurveyEvent, catalogue, wording
+from app.reporting.surveys import services
+from app.reporting.surveys.domain import catalogue, wording
 from app.reporting.surveys.domain import counts as count_rules
+from app.reporting.surveys.domain.survey import AskedQuestion, SurveyEvent, filter_group_questions
 from app.reporting.surveys.models import SurveyInvitation
 from app.reporting.surveys.services import answers, questionnaire
 
@@ -53,7 +54,7 @@ def invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> count_rule
     """Invent answer counts for a survey link, seeded so that every load gives the same."""
     rng = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]
-    questions = domain.filter_group_questions(group.key, link.survey.questions)
+    questions = filter_group_questions(group.key, link.survey.questions)
     counts = count_rules.build_zero_counts(group, questions)
     for rows, number in zip(counts.values(), sheets, strict=True):
         rows[count_rules.SHEETS] = [number]

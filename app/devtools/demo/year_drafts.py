@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.demo import bookkeeping, earlier_years, following_goals
 from app.devtools.seed_files import read_seed
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core.actor import Actor
 from app.kernel.database import memo
 from app.reporting.annual_report import services

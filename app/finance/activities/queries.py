@@ -11,8 +11,8 @@ from app.finance.activities.domain import Activities
 from app.finance.activities.models import ActivityJoin, StoredActivity
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import Activity, build_project_activity
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import add_activity_columns, build_initiative_activity, read_grants, to_activity
 from app.kernel.core.lazy import LazyMapping
 from app.kernel.database import db, memo

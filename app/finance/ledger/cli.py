@@ -10,8 +10,8 @@ from flask.cli import with_appcontext
 
 from app.finance.budget.domain import FIRST_YEAR
 from app.finance.ledger import queries
-from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Ledger, Measure, Stage
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db

@@ -18,16 +18,17 @@ from app.finance.budget import queries as budget
 from app.finance.budget.domain.analysis import Equity
 from app.finance.budget.domain.contribution_shares import EntryKind
 from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan, is_contribution
-from app.finance.ledger.domain import LedgerRow, budget_entries, find_possible_duplicates, group_rows, year_end
+from app.finance.ledger.domain import year_end
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart, drop_missing_equity
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
 from app.finance.ledger.domain.pace import Pace
+from app.finance.ledger.domain.rows import LedgerRow, budget_entries, find_possible_duplicates, group_rows
 from app.finance.ledger.domain.year_summary import Standing, compute_equity_limit
 from app.funding.figures.domain.exhibits import Chart
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger import queries as funding
-from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Entry, Ledger, Measure, Stage
 from app.funding.payments.queries.costs import add_line_facts
 from app.funding.payments.queries.debts import map_possibly_owing
 from app.funding.rulings.queries.frame import load_frame_year

@@ -15,10 +15,9 @@ from app.finance.budget.domain import ended_projects
 from app.finance.budget.domain.analysis import list_grant_shortfalls
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
-from app.finance.ledger.domain import budget_entries
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart
 from app.finance.ledger.domain.pace import map_grants_for_books
-from app.finance.statements import domain
+from app.finance.ledger.domain.rows import budget_entries
 from app.finance.statements.domain import (
     accounts,
     balance_requirement,
@@ -39,10 +38,20 @@ from app.finance.statements.domain.initiatives import (
     list_incomplete_reports,
 )
 from app.finance.statements.domain.operations import Expected
+from app.finance.statements.domain.tables import (
+    EXHIBITS,
+    Exhibit,
+    FailedCheck,
+    Frozen,
+    MissingInput,
+    PaperKind,
+    Statements,
+)
 from app.funding.figures.domain.display import is_small
 from app.funding.figures.domain.exhibits import Chart, Table
+from app.funding.figures.domain.prose import ProseField
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.domain import Ledger, Stage
+from app.funding.ledger.domain.entries import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.reports.queries import results
 from app.funding.reports.queries.results import load_situation
@@ -55,20 +64,20 @@ from app.kernel.text.swedish import format_day
 # The tables of a year's signed årsredovisning (rule LAST).
 signed_tables: QuestionHook[[Session, int], Sequence[Table]] = QuestionHook()
 # The tables of a frozen document, which should agree with today's.
-frozen_tables: QuestionHook[[Session, domain.PaperKind, int], domain.Frozen | None] = QuestionHook()
+frozen_tables: QuestionHook[[Session, PaperKind, int], Frozen | None] = QuestionHook()
 
 
 def build_statements(
-    session: Session, kind: domain.PaperKind, year: int, *, signed: Sequence[Table] = (), until: date | None = None
-) -> domain.Statements:
+    session: Session, kind: PaperKind, year: int, *, signed: Sequence[Table] = (), until: date | None = None
+) -> Statements:
     """Compute a document's tables, prose fields and failed checks.
 
     ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
     """
-    if kind is domain.PaperKind.PLAN:
+    if kind is PaperKind.PLAN:
         return _build_plan_statements(session, year)
     money_statements = build_money_statements(session, kind, year, signed=signed, until=until)
-    year_books = _load_books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
+    year_books = _load_books(session, year, until, whole=kind is PaperKind.ANNUAL)
     as_of = year_books.now.ends_on if year_books else date(year, 12, 31)
     initiatives = _list_initiatives(session, year, as_of)
     participation = _load_participation(session, initiatives, year, as_of)
@@ -94,17 +103,17 @@ def build_statements(
     )
 
 
-def build_closing_statements(session: Session, year: int, *, overview: bool = True) -> domain.Statements:
+def build_closing_statements(session: Session, year: int, *, overview: bool = True) -> Statements:
     """Compute a year's financial tables and checks, for as much of it as is booked.
 
     A page that shows no tables does without the ``overview``, which reads five years' books.
     """
     outcome = find_latest_outcome(session, year)
-    kind = domain.PaperKind.INTERIM if outcome and not outcome.whole_year else domain.PaperKind.ANNUAL
+    kind = PaperKind.INTERIM if outcome and not outcome.whole_year else PaperKind.ANNUAL
     signed = signed_tables(session, year - 1)
     statements = build_money_statements(session, kind, year, signed=signed, overview=overview)
     locked = frozen_tables(session, kind, year)
-    outdated_checks: list[domain.FailedCheck] = []
+    outdated_checks: list[FailedCheck] = []
     if locked:
         # It is too late to print the pledges.
         missing_pledges = [_ask_for_contingencies(day, year) for day in statements.balance_days]
@@ -113,14 +122,14 @@ def build_closing_statements(session: Session, year: int, *, overview: bool = Tr
         if outcome and locked.until not in {None, outcome.ends_on}:  # later months' books change nothing in it
             same_period = build_money_statements(session, kind, year, signed=signed, until=locked.until)
         outdated_checks += checks.check_frozen_is_current(locked, same_period.tables)
-    if not (outcome and outcome.whole_year) and (annual := frozen_tables(session, domain.PaperKind.ANNUAL, year)):
+    if not (outcome and outcome.whole_year) and (annual := frozen_tables(session, PaperKind.ANNUAL, year)):
         outdated_checks.insert(0, checks.build_missing_books_warning(annual))
     return replace(statements, faults=(*outdated_checks, *statements.faults))
 
 
-def list_outdated_documents(session: Session, year: int) -> list[domain.FailedCheck]:
+def list_outdated_documents(session: Session, year: int) -> list[FailedCheck]:
     """Return a warning for each locked document of a year that the books no longer match."""
-    kinds = domain.PaperKind.ANNUAL, domain.PaperKind.INTERIM
+    kinds = PaperKind.ANNUAL, PaperKind.INTERIM
     if not any(frozen_tables(session, kind, year) for kind in kinds):
         return []
     faults = build_closing_statements(session, year, overview=False).faults
@@ -129,15 +138,15 @@ def list_outdated_documents(session: Session, year: int) -> list[domain.FailedCh
 
 def build_money_statements(
     session: Session,
-    kind: domain.PaperKind,
+    kind: PaperKind,
     year: int,
     *,
     signed: Sequence[Table],
     overview: bool = True,
     until: date | None = None,
-) -> domain.Statements:
+) -> Statements:
     """Compute the financial part of an årsredovisning or delårsrapport."""
-    is_annual = kind is domain.PaperKind.ANNUAL
+    is_annual = kind is PaperKind.ANNUAL
     year_books = _load_books(session, year, until, whole=is_annual)
     plan = ledger.find_adopted_budget(session, year, year_books.now.ends_on if year_books else None)
     budgeted = _build_expected(plan, year) if plan else None
@@ -154,7 +163,7 @@ def build_money_statements(
         years = books.map_key_figures_by_year(session, range(year, year - OVERVIEW_YEARS, -1))
         history = build_history_chart(years.values())
         exhibits["overview"] = (operations.build_overview_table([*years.values()]), *filter(None, [history]))
-    statements = domain.Statements(kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits})
+    statements = Statements(kind, year, {key: exhibits[key] for key in EXHIBITS[kind] if key in exhibits})
     lines = books.load_lines(session)
     prose_fields = [*fields.build_book_fields(statements.tables, None if is_annual else _build_same_period(year_books))]
     prose_fields += fields.build_expected_fields("Budget", budgeted.operations(lines) if budgeted else {})
@@ -162,9 +171,9 @@ def build_money_statements(
         prose_fields += fields.build_annual_report_fields(statements.tables)
     else:
         period = f"1 januari–{format_day(year_books.now.ends_on)}" if year_books else None
-        prose_fields.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
+        prose_fields.append(ProseField("period", "Tiden som rapporten gäller", period))
         prose_fields += fields.build_expected_fields("Prognos", forecast.operations(lines) if forecast else {})
-    faults: tuple[domain.FailedCheck, ...] = ()
+    faults: tuple[FailedCheck, ...] = ()
     if year_books:
         faults = (*_run_checks(session, year_books, statements.tables, signed), *_check_placements(session, year_books))
     return replace(
@@ -190,14 +199,14 @@ def _build_same_period(year_books: Books | None) -> list[Table]:
     return [income_statement.build_table(earlier), operations.build_operating_table(earlier, None, None)]
 
 
-def _prepare_for_print(exhibit: domain.Exhibit) -> domain.Exhibit:
+def _prepare_for_print(exhibit: Exhibit) -> Exhibit:
     """Add any rounding note."""
     if isinstance(exhibit, Chart):
         return replace(exhibit, table=checks.add_rounding_note(exhibit.table))
     return exhibit if isinstance(exhibit, str) else checks.add_rounding_note(exhibit)
 
 
-def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseField]:
+def _index_by_name(*prose_fields: ProseField) -> dict[str, ProseField]:
     return {prose_field.name: prose_field for prose_field in prose_fields}
 
 
@@ -267,7 +276,7 @@ def _build_forecast(session: Session, plan: BudgetPlan, books: Books | None) -> 
 
 def _build_exhibits(
     year_books: Books, planned: Expected | None, forecast: Expected | None, contingencies: Mapping[date, Contingencies]
-) -> dict[str, tuple[domain.Exhibit, ...]]:
+) -> dict[str, tuple[Exhibit, ...]]:
     numbered_notes = notes.build_notes(year_books)
     return {
         "balance_requirement": (balance_requirement.build_table(year_books),),
@@ -288,7 +297,7 @@ def _build_exhibits(
 
 def _run_checks(
     session: Session, year_books: Books, tables: Sequence[Table], signed: Sequence[Table]
-) -> Iterator[domain.FailedCheck]:
+) -> Iterator[FailedCheck]:
     outcome = year_books.now
     year = outcome.year
     yield from checks.check_sums(tables)
@@ -312,7 +321,7 @@ def _run_checks(
         yield from checks.check_equity_limit(tables, settings_queries.get_charter(session).equity_percent)
 
 
-def _check_placements(session: Session, year_books: Books) -> Iterator[domain.FailedCheck]:
+def _check_placements(session: Session, year_books: Books) -> Iterator[FailedCheck]:
     """Yield a warning for each of the two years' books that has placement suggestions."""
     book_ids = {outcome.book_id for outcome in (year_books.now, year_books.before) if outcome}
     for book, suggestions in books.find_books_to_review(session, year_books.now.year, book_ids):
@@ -321,50 +330,48 @@ def _check_placements(session: Session, year_books: Books) -> Iterator[domain.Fa
 
 def _list_missing_inputs(
     session: Session, year: int, year_books: Books | None, planned: Expected | None, *, whole: bool
-) -> Iterator[domain.MissingInput]:
+) -> Iterator[MissingInput]:
     """Yield what is missing of books, budget, opening balances and last year's books."""
     if year_books is None and (pending_book := books.find_pending_book(session, year)):
-        yield domain.MissingInput(f"En fil för {year} är inläst, men den används inte ännu.", pending_book.place)
+        yield MissingInput(f"En fil för {year} är inläst, men den används inte ännu.", pending_book.place)
     elif year_books is None:
         part = "hela" if whole else "en del av"
-        yield domain.MissingInput(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
+        yield MissingInput(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
     if planned is None:
         purpose = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
         text = f"Det finns ingen fastställd budget för {year} {purpose}."
-        yield domain.MissingInput(text, f"/budget/{year}", stops=False)
+        yield MissingInput(text, f"/budget/{year}", stops=False)
     if year_books and whole and year_books.opening(year_books.now) is None:
         text = f"Kassaflödet kan inte räknas ut, eftersom ingående balanser för {year} saknas."
-        yield domain.MissingInput(text, "/bokforing", stops=False)
+        yield MissingInput(text, "/bokforing", stops=False)
     if year_books and year_books.before is None:
         subject = "resultaträkningens jämförelsetal" if year_books.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {subject} är tomma."
-        yield domain.MissingInput(text, "/bokforing", stops=False)
+        yield MissingInput(text, "/bokforing", stops=False)
     if year_books and not whole and year_books.same_period is None:
         period = income_statement.format_same_period(year_books)
         text = f"Bokföringen för {period} är inte inläst, så resultaträkningen saknar jämförelsetal för perioden."
-        yield domain.MissingInput(text, "/bokforing", stops=False)
+        yield MissingInput(text, "/bokforing", stops=False)
 
 
-def _ask_for_contingencies(day: date, year: int) -> domain.MissingInput:
+def _ask_for_contingencies(day: date, year: int) -> MissingInput:
     text = f"Panter och ansvarsförbindelser den {format_day(day)} är inte angivna."
-    return domain.MissingInput(text, f"/bokforing/panter?till={day}&ar={year}", stops=False)
+    return MissingInput(text, f"/bokforing/panter?till={day}&ar={year}", stops=False)
 
 
-def _ask_for_own_forecasts(forecast: Expected | None) -> Iterator[domain.MissingInput]:
+def _ask_for_own_forecasts(forecast: Expected | None) -> Iterator[MissingInput]:
     if forecast and forecast.remark:
-        yield domain.MissingInput(forecast.remark, forecast.href, stops=False)
+        yield MissingInput(forecast.remark, forecast.href, stops=False)
 
 
-def _list_possible_duplicates(
-    session: Session, plan: BudgetPlan | None, books: Books | None
-) -> Iterator[domain.MissingInput]:
+def _list_possible_duplicates(session: Session, plan: BudgetPlan | None, books: Books | None) -> Iterator[MissingInput]:
     """Yield a question for each budget row that may be the same activity as another row."""
     if plan is None or books is None:
         return
     for row, other in ledger.list_possible_duplicates(session, plan, books.now):
         case = f" ({other.case_number})" if other.case_number else ""
         text = f"Är budgetens rad {row.item.name} samma insats som {other.name}{case}?"
-        yield domain.MissingInput(text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False)
+        yield MissingInput(text, f"/ekonomi/{plan.year}/rader/{row.item.key}#samma", stops=False)
 
 
 def _list_initiatives(session: Session, year: int, as_of: date) -> list[Initiative]:
@@ -440,11 +447,11 @@ def _load_participation(
     )
 
 
-def _build_plan_statements(session: Session, year: int) -> domain.Statements:
+def _build_plan_statements(session: Session, year: int) -> Statements:
     """Compute a verksamhetsplan's tables from the newest budget version."""
     plan = budget.find_plan(session, year, newest=True)
-    exhibits: dict[str, tuple[domain.Exhibit, ...]] = {}
-    missing_inputs: list[domain.MissingInput] = []
+    exhibits: dict[str, tuple[Exhibit, ...]] = {}
+    missing_inputs: list[MissingInput] = []
     ore = {}
     if plan:
         years = {plan_year: _build_expected(plan, plan_year) for plan_year in plan.years}
@@ -456,18 +463,18 @@ def _build_plan_statements(session: Session, year: int) -> domain.Statements:
         ore = years[year].operations(plan.lines)
         shortfalls = list_grant_shortfalls(plan, ledger.map_committed_by_item(session, year))
         warnings = [*(text for _, text in shortfalls), *ended_projects.list_warnings(plan, plan.years)]
-        missing_inputs += [domain.MissingInput(text, f"/budget/{year}", stops=False) for text in warnings]
+        missing_inputs += [MissingInput(text, f"/budget/{year}", stops=False) for text in warnings]
         if equity := ledger.project_equity(session, plan):
             exhibits["budget"] += (equity.words,)
             if equity.warning:
-                missing_inputs.append(domain.MissingInput(equity.warning, f"/budget/{year}", stops=False))
+                missing_inputs.append(MissingInput(equity.warning, f"/budget/{year}", stops=False))
     else:
-        missing_inputs.append(domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
+        missing_inputs.append(MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
     if contributions := budget.build_contributions_table(session, year):
         exhibits["contributions"] = (contributions,)
     else:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
-        missing_inputs.append(domain.MissingInput(text, f"/bidrag/{year}", stops=False))
+        missing_inputs.append(MissingInput(text, f"/bidrag/{year}", stops=False))
     prose_fields = _index_by_name(*fields.build_year_fields(year), *fields.build_expected_fields("Budget", ore))
-    statements = domain.Statements(domain.PaperKind.PLAN, year, exhibits, prose_fields, lacks=tuple(missing_inputs))
+    statements = Statements(PaperKind.PLAN, year, exhibits, prose_fields, lacks=tuple(missing_inputs))
     return replace(statements, faults=tuple(checks.check_sums(statements.tables)))

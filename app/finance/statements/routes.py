@@ -6,7 +6,8 @@ from app.finance.budget.queries import require_budget_year
 from app.finance.ledger.domain.year_end import build_accruals_table
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements import queries
-from app.finance.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
+from app.finance.statements.domain import operations
+from app.finance.statements.domain.tables import SEE_STATEMENTS, PaperKind, Statements
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_workbook
 from app.kernel.core.errors import NotFound

@@ -29,8 +29,7 @@ from app.funding.applications.queries import (
     list_completion_requests,
     list_requested_changes,
 )
-from app.funding.applying import domain
-from app.funding.applying.domain import invitations
+from app.funding.applying.domain import invitations, receipt
 from app.funding.applying.domain.invitations import InvitationState
 from app.funding.applying.models import ColleagueInvitation, Question, SectionComment
 from app.funding.rulings.models import RecordedDecision
@@ -111,7 +110,7 @@ def list_municipality_names(session: Session, day: date) -> list[str]:
     """List the short names of the association's member kommuner: "Norsjö"."""
     members = organisation.list_members(session, day)
     return [
-        domain.shorten_municipality_name(member.name)
+        receipt.shorten_municipality_name(member.name)
         for member in members
         if member.party_type is PartyType.MUNICIPALITY
     ]

@@ -5,8 +5,8 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from app.funding.figures.domain import Common, Gender, Listing, Measure
 from app.funding.figures.domain.goals import GoalVerdict
+from app.funding.figures.domain.measures import Common, Gender, Listing, Measure
 from app.kernel.database import holds
 from app.kernel.database.append_only import REDACTED, append_only
 from app.kernel.database.db import Base, enum_check

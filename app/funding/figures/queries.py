@@ -7,8 +7,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.funding.figures.domain import BreakdownChoice, FigureCount, merge_with_default_choices
 from app.funding.figures.domain.goals import JudgedGoal
+from app.funding.figures.domain.measures import BreakdownChoice, FigureCount, merge_with_default_choices
 from app.funding.figures.models import Breakdown, Figure, Goal
 from app.kernel.database import db, memo
 

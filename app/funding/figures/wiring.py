@@ -2,10 +2,11 @@
 
 from flask import Flask
 
-from app.funding.figures import domain, routes
+from app.funding.figures import routes
+from app.funding.figures.domain import error_messages
 from app.kernel.core import errors
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     app.register_blueprint(routes.pages)

@@ -18,7 +18,7 @@ from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import names as name_queries
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import (
     build_initiative_activity,
     project_ledgers,

@@ -31,12 +31,12 @@ from sqlalchemy.orm import Session, aliased
 from app.association.register.models import Case
 from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.applications.models import Application
-from app.funding.figures.domain import Measure as ReportedMeasure
+from app.funding.figures.domain.measures import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
 from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.ledger.domain import UNKNOWN_YEAR, Ending, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity, EarlyEnd, build_funded_activity, build_project_activity
+from app.funding.ledger.domain.entries import UNKNOWN_YEAR, Ending, Entry, Ledger, Measure, Stage
 from app.funding.payments.domain.requests import KIND_WORDS, WITH_ASSOCIATION, PaymentKind
 from app.funding.payments.models import (
     CarryOver,

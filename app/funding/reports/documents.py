@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING, Any
 
 from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.documents.word import parse_prose
-from app.funding.figures import domain
-from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
+from app.funding.figures.domain import measures
 from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.goals import THINGS, VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
+from app.funding.figures.domain.measures import BreakdownChoice, FigureCount, Listing, Measure
 from app.funding.figures.domain.secrecy import mask_names
 from app.funding.initiatives.queries import describe_owners
-from app.funding.ledger.domain import Ledger
-from app.funding.ledger.domain import Measure as MoneyMeasure
+from app.funding.ledger.domain.entries import Ledger
+from app.funding.ledger.domain.entries import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
 from app.funding.reports.domain.sheet import Sheet, list_report_warnings, sum_unused
@@ -60,9 +60,9 @@ def build_report_context(
     if period.final and sheet.earlier:
         all_counts = [*sheet.before, *sheet.counts]
         flow = {
-            measure.value: [domain.sum_figures(all_counts, measure, gender=gender) for gender in domain.GENDERS]
+            measure.value: [measures.sum_figures(all_counts, measure, gender=gender) for gender in measures.GENDERS]
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
-        } | {"ongoing": [domain.count_ongoing(all_counts, gender) for gender in domain.GENDERS]}
+        } | {"ongoing": [measures.count_ongoing(all_counts, gender) for gender in measures.GENDERS]}
         period_text = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
         parts.append(_build_participants_part(f"Deltagare {period_text}", sheet, flow, all_counts))
     since_start_text = f" och för hela insatsen sedan den {format_day(initiative.starts_on)}"
@@ -105,24 +105,24 @@ def _build_participants_part(
 ) -> Context:
     reasons = {
         choice.name: [
-            domain.sum_figures(counts, Measure.ENDED, gender=gender, breakdowns={choice.key})
-            for gender in domain.GENDERS
+            measures.sum_figures(counts, Measure.ENDED, gender=gender, breakdowns={choice.key})
+            for gender in measures.GENDERS
         ]
         for choice in sheet.choices
         if choice.listing is Listing.REASON
     }
     headcount_measure = Measure.VOLUME if sheet.individual else Measure.ATTENDED
-    headcount = domain.sum_figures(counts, headcount_measure)
+    headcount = measures.sum_figures(counts, headcount_measure)
     has_flow = sheet.individual and (not headcount or any(any(flow[name]) for name in _FLOW))
     return {
         "rubrik": heading,
         "flode": [_build_gender_row(label, flow[name]) for name, label in _FLOW.items() if has_flow],
-        "antal": f"{domain.MEASURE_WORDS[headcount_measure]}: {format_count(headcount)}." if headcount else "",
+        "antal": f"{measures.MEASURE_WORDS[headcount_measure]}: {format_count(headcount)}." if headcount else "",
         "orsaker": [_build_gender_row(label, row) for label, row in reasons.items() if any(row)],
         "remittenter": [
             {"rad": choice.name, "alla": format_count(referred)}
             for choice in sheet.choices
-            if (referred := domain.sum_figures(counts, Measure.REFERRED, breakdowns={choice.key}))
+            if (referred := measures.sum_figures(counts, Measure.REFERRED, breakdowns={choice.key}))
         ],
     }
 
@@ -145,7 +145,7 @@ def _build_money_context(sheet: Sheet) -> Context:
         return {"rad": label, **{name: format_kronor(ore) for name, ore in amounts.items()}}
 
     granted = sum(line.ore for line in sheet.lines.values())
-    used = domain.sum_figures(sheet.counts, Measure.USED)
+    used = measures.sum_figures(sheet.counts, Measure.USED)
     notes = []
     if question := sheet.questions.get("forecast"):
         notes.append(f"{question.label}: {format_kronor(sheet.count('forecast'))}.")
@@ -341,9 +341,9 @@ def iter_figure_rows(
                     batch.source,
                     count.starts_on,
                     count.ends_on,
-                    domain.MEASURE_WORDS[count.measure],
+                    measures.MEASURE_WORDS[count.measure],
                     count.breakdown if is_money else names.get(count.breakdown),
-                    domain.GENDERS.get(count.gender),
+                    measures.GENDERS.get(count.gender),
                     None if is_money else count.value,
                     Ore(count.value) if is_money else None,
                     clock.local_date(batch.given_at),

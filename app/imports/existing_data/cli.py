@@ -16,7 +16,8 @@ from sqlalchemy.exc import DBAPIError
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.imports.existing_data import documents, queries
-from app.imports.existing_data.domain import drafts, minutes
+from app.imports.existing_data.domain import drafts
+from app.imports.existing_data.domain.minutes import decision_rows
 from app.imports.existing_data.domain.rows import Context, ImportRow, format_row_fields
 from app.imports.existing_data.domain.source import comparison_key, is_same_text
 from app.imports.existing_data.domain.unread import Unread
@@ -118,9 +119,9 @@ def _print_assumptions(
     is_confirmed = True
     for reading in readings:
         for row in reading.rows:
-            for text in minutes.list_assumptions(row):
+            for text in decision_rows.list_assumptions(row):
                 click.echo(f"{reading.name}: Obekräftat. {text}", err=True)
-            day = minutes.find_day_to_confirm(row)
+            day = decision_rows.find_day_to_confirm(row)
             if day and day not in confirmed_days and not (context.association and _is_imported(kind, reading, row)):
                 is_confirmed = False
                 advice = f"Datumet gäller en utskrift. Hölls mötet den dagen bekräftar du det med --day {day}."

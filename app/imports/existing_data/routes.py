@@ -12,7 +12,7 @@ from app.imports.existing_data import forms, queries
 from app.imports.existing_data.domain import MOVE_IN, drafts
 from app.imports.existing_data.domain.drafts import STATE_WORDS, MoveState
 from app.imports.existing_data.domain.mapping import Choice
-from app.imports.existing_data.domain.minutes import is_withheld
+from app.imports.existing_data.domain.minutes.decision_rows import is_withheld
 from app.imports.existing_data.domain.rows import Context, ImportRow, Question, Type, format_row_fields
 from app.imports.existing_data.models import Move, MovePart
 from app.imports.existing_data.services import KINDS, file_reader, pictures, undo

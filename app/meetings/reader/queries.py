@@ -16,7 +16,7 @@ from app.kernel.database import db, secrecy
 from app.kernel.database.prepared_statements import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Meeting
-from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read
+from app.meetings.reader.domain.read_state import Digests, compute_digests, describe_changes_since_read
 from app.meetings.reader.models import PrivateNote, ReadMark
 
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.domain.signatures.signing_deadline import AttestationDates
     from app.meetings.minutes.models import MinutesVersion
-    from app.meetings.review.domain import WaitingSigner
+    from app.meetings.review.domain.draft_changes import WaitingSigner
 
 
 def asks_signers(session: Session, version: MinutesVersion) -> bool:

@@ -19,7 +19,7 @@ from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import Attestation, Minutes, MinutesVersion, OfficeElection, Paragraph, Signer
 from app.meetings.minutes.queries.frozen_versions import is_version_of, select_current_signers
 from app.meetings.review import models
-from app.meetings.review.domain import ReadingRow, WaitingSigner
+from app.meetings.review.domain.draft_changes import ReadingRow, WaitingSigner
 
 
 class SentBack(NamedTuple):

@@ -19,8 +19,8 @@ from app.kernel.text.spreadsheets.table_writer import Cell, to_xlsx
 from app.records.personal_data import queries, services
 from app.records.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, ExportRow
 from app.records.retention import queries as retention
-from app.records.retention.domain import describe_term
 from app.records.retention.domain.kinds import KINDS
+from app.records.retention.domain.terms import describe_term
 
 pages = Blueprint("personal_data", __name__, url_prefix="/personuppgifter")
 

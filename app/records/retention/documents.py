@@ -8,8 +8,9 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, WholeDocument
 from app.kernel.core import clock
-from app.records.retention import domain, queries
+from app.records.retention import queries
 from app.records.retention.domain.kinds import KINDS, RecordKind
+from app.records.retention.domain.terms import describe_plan_line, describe_term
 from app.records.retention.queries.holdings import list_personal_labels
 
 _MISSING = "[saknas: fyll i under Inställningar]"
@@ -37,7 +38,7 @@ def _describe_contact(session: Session) -> str:
 
 def build_plan(session: Session) -> WholeDocument:
     terms, charter = queries.get_terms(session), settings_queries.get_charter(session)
-    rows = [(kind.name, *domain.describe_plan_line(kind, terms)) for kind in KINDS]
+    rows = [(kind.name, *describe_plan_line(kind, terms)) for kind in KINDS]
     effects = [(kind.name, kind.disposal.effect) for kind in KINDS if kind.disposal]
     return _build_document(
         "Dokumenthanteringsplan",
@@ -74,7 +75,7 @@ def build_plan(session: Session) -> WholeDocument:
 def build_description(session: Session) -> WholeDocument:
     terms, charter = queries.get_terms(session), settings_queries.get_charter(session)
     members = ", ".join(member.name for member in organisation.list_members(session, clock.today()))
-    rows = [(kind.name, kind.purpose, domain.describe_term(kind, terms)) for kind in KINDS]
+    rows = [(kind.name, kind.purpose, describe_term(kind, terms)) for kind in KINDS]
     on_web = " Diariet finns också på förbundets webbplats." if charter.register_on_web else ""
     return _build_document(
         "Beskrivning av allmänna handlingar",
@@ -150,7 +151,7 @@ def build_processing_record(session: Session) -> WholeDocument:
                 ("Registrerade", kind.subjects),
                 ("Personuppgifter", _describe_personal_data(kind)),
                 ("Mottagare", kind.readers),
-                ("Lagringstid", domain.describe_term(kind, terms)),
+                ("Lagringstid", describe_term(kind, terms)),
             ),
         )
         for kind in KINDS

@@ -15,9 +15,9 @@ from app.kernel.core.todo import Task
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, flash_and_redirect, redirect_to
-from app.records.retention import documents, domain, queries, services
-from app.records.retention.domain import KEEP_RETENTION, READ_RETENTION, Term
+from app.records.retention import documents, queries, services
 from app.records.retention.domain.kinds import DISPOSABLE_KINDS, KINDS, Disposable
+from app.records.retention.domain.terms import KEEP_RETENTION, READ_RETENTION, Term, describe_term
 from app.records.retention.forms import DisposalForm, TermForm
 from app.records.retention.queries import due
 from app.records.retention.services import disposal as disposal_services
@@ -43,7 +43,7 @@ def index() -> ViewResponse:
     terms = queries.get_terms(session)
     return render_template(
         "records/retention/index.html",
-        rows=[(kind, domain.describe_term(kind, terms)) for kind in KINDS],
+        rows=[(kind, describe_term(kind, terms)) for kind in KINDS],
         terms=terms,
         expired_counts={key: len(list(due.find_expired_items(session, key, term))) for key, term in terms.items()},
         review_year=year if queries.is_review_due(session, year) else None,
@@ -111,7 +111,7 @@ def dispose(record_kind: str) -> ViewResponse:
         "records/retention/dispose.html",
         kind=kind,
         term=terms[key],
-        term_words=domain.describe_term(kind, terms),
+        term_words=describe_term(kind, terms),
         notes={str(item.id): item.note for item in items},
         has_more=len(items) == due.MAX_ITEMS,
         sha256=disposal_services.hash_items(key, items),

@@ -6,7 +6,7 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain.second_factors import describe_assurance
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
 from app.kernel.core import clock
 from app.kernel.database import db

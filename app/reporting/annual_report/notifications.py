@@ -12,7 +12,7 @@ from app.association.organisation.queries.seats import list_seats_on
 from app.association.organisation.queries.settings import get_charter
 from app.association.organisation.services.association import get_association_name
 from app.association.reminders.services import Awaited, ReminderEmail
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.database import db
 from app.kernel.mail.templates import Email, render_email, render_text
 from app.kernel.text.swedish import join_words

@@ -19,11 +19,12 @@ from app.finance.books.domain.lines import INDIVIDUAL, StatementSection
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
-from app.funding.figures.domain import Gender, display, prose, secrecy, snapshots
+from app.funding.figures.domain import display, prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import Chapter, Picture, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
+from app.funding.figures.domain.measures import Gender
 from app.funding.initiatives.queries.names import list_secret_names
-from app.funding.ledger.domain import Measure, Stage
+from app.funding.ledger.domain.entries import Measure, Stage
 from app.funding.reports.queries.results import (
     describe_reach,
     describe_unaccepted,
@@ -43,7 +44,7 @@ from app.reporting.goals.domain.goals import SURVEY_PREFIX, Area, Reading, Yards
 from app.reporting.goals.domain.participants import Participants, aggregate_participants
 from app.reporting.goals.models import EquivalentsFile, GoalArea, GoalYear, GoodExample
 from app.reporting.indicators import queries as indicators
-from app.reporting.indicators.domain import KeyFigure
+from app.reporting.indicators.domain.key_figures import KeyFigure
 from app.reporting.surveys import queries as surveys
 from app.reporting.surveys.domain import catalogue
 

@@ -10,7 +10,7 @@ from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, build_count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
 from app.funding.initiatives.queries import names as name_queries
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_initiative
 from app.funding.reports.domain.results import COLUMNS
 from app.funding.reports.queries.results import InitiativeResults, compute_public_results
@@ -21,8 +21,8 @@ from app.kernel.core.money import format_kronor
 from app.kernel.text import sensitive_content
 from app.kernel.text.swedish import format_day
 from app.reporting.indicators import queries
-from app.reporting.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
 from app.reporting.indicators.domain.entries import LABELS, NATIONAL_QUESTIONS, Source
+from app.reporting.indicators.domain.key_figures import COMMENTS, DETAILS, OVERVIEW, Offer
 from app.reporting.indicators.domain.report import Report
 
 _TEMPLATE_COLUMNS = {

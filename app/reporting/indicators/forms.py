@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping, Sequence
 from wtforms import HiddenField, SelectMultipleField
 from wtforms.validators import DataRequired
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.database import edit_conflicts
 from app.kernel.http import forms
 from app.kernel.http.forms import (

@@ -10,14 +10,14 @@ from sqlalchemy.orm import Session
 from app.association.organisation.queries import settings as settings_queries
 from app.funding.initiatives.queries import names as name_queries
 from app.kernel.database import db, memo
-from app.reporting.indicators.domain import MIN_ANSWERS
 from app.reporting.indicators.domain.entries import FigureEntry, Source
+from app.reporting.indicators.domain.key_figures import MIN_ANSWERS
 from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import Results, aggregate_results
 from app.reporting.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
 from app.reporting.surveys import queries as surveys
-from app.reporting.surveys.domain import COUNTED_STATES, SurveyState
 from app.reporting.surveys.domain.counts import Counted
+from app.reporting.surveys.domain.survey import COUNTED_STATES, SurveyState
 
 
 def find_indicator_year(session: Session, year: int) -> IndicatorYear | None:

@@ -15,12 +15,13 @@ from app.kernel.database import audit_log, counters, edit_conflicts
 from app.kernel.text import sensitive_content
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.indicators import queries
-from app.reporting.indicators.domain import DETAILS, OVERVIEW, Offer, entries, report
+from app.reporting.indicators.domain import entries, report
 from app.reporting.indicators.domain.entries import LABELS, FigureEntry, Source
+from app.reporting.indicators.domain.key_figures import DETAILS, OVERVIEW, Offer
 from app.reporting.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
 from app.reporting.surveys import queries as survey_queries
 from app.reporting.surveys import services as surveys
-from app.reporting.surveys.domain import SurveyEvent, SurveyState
+from app.reporting.surveys.domain.survey import SurveyEvent, SurveyState
 
 _record_audit = audit_log.Recorder("indicators")
 

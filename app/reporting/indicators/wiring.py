@@ -3,12 +3,13 @@
 from flask import Flask
 
 from app.kernel.core import errors
-from app.reporting.indicators import documents, domain, routes, services
+from app.reporting.indicators import documents, routes, services
+from app.reporting.indicators.domain import error_messages
 from app.reporting.indicators.routes import public, result_entry
 
 
 def init_app(app: Flask) -> None:
-    errors.register_messages(domain.SENTENCES)
+    errors.register_messages(error_messages.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(result_entry.pages)
     app.register_blueprint(public.site)

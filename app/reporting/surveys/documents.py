@@ -7,7 +7,8 @@ from typing import Any
 
 from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.kernel.text.spreadsheets.table_writer import Row
-from app.reporting.surveys.domain import AskedQuestion, Group, pasted_counts
+from app.reporting.surveys.domain import pasted_counts
+from app.reporting.surveys.domain.survey import AskedQuestion, Group
 from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Translator
 
 _MAX_LINE_LENGTH = 85  # characters; a line that breaks would put the best answer under the worst

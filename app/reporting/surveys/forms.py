@@ -8,7 +8,7 @@ from typing import Any, Self
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired, NumberRange, Optional, ValidationError
 
-from app.funding.figures.domain import GENDERS, Gender
+from app.funding.figures.domain.measures import GENDERS, Gender
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.fields import MAX_TEXT_LENGTH, PASTE_TOO_LONG
 from app.kernel.http.forms import (
@@ -23,9 +23,10 @@ from app.kernel.http.forms import (
     coerce_id,
 )
 from app.kernel.text.cleaning import BULLET
-from app.reporting.surveys.domain import AskedQuestion, Group, catalogue, pasted_counts, seems_best_first
+from app.reporting.surveys.domain import catalogue, pasted_counts
 from app.reporting.surveys.domain import counts as count_rules
 from app.reporting.surveys.domain.counts import SHEETS, Counts
+from app.reporting.surveys.domain.survey import AskedQuestion, Group, seems_best_first
 from app.reporting.surveys.domain.wording import translation_field_name
 
 _MAX_COUNT = 100_000

@@ -8,8 +8,8 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.database import holds
 from app.kernel.database.db import Base, enum_check
-from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
 from app.reporting.surveys.domain.counts import count_forms, max_web_answers
+from app.reporting.surveys.domain.survey import AskedQuestion, Group, SurveyState
 
 _OWNED = "all, delete-orphan"
 

@@ -13,8 +13,8 @@ from app.funding.initiatives.queries import build_owned_filter
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.prepared_statements import Statement, execute, prepared
-from app.reporting.surveys.domain import COUNTED_STATES, Questionnaire, SurveyState, filter_group_questions
 from app.reporting.surveys.domain.counts import Answered, Counted, count_forms, max_web_answers, merge_counts
+from app.reporting.surveys.domain.survey import COUNTED_STATES, Questionnaire, SurveyState, filter_group_questions
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 

@@ -2,7 +2,7 @@
 
 from playwright.sync_api import expect
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from tests.factories import surveys
 from tests.factories.people import actor_for, create_world
 from tests.factories.surveys import FIRST, QUESTIONS, YES_OR_NO

@@ -17,7 +17,7 @@ from app.devtools.demo import loading
 from app.documents.files.models import Document, FileVersion
 from app.finance.books.models import Book
 from app.finance.budget.models import Budget
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.applications.models import GroupMeeting
 from app.funding.initiatives.models import Initiative
 from app.funding.preparation.models import GroupSending

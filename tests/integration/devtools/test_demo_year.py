@@ -16,7 +16,7 @@ from app.documents.files import services as files
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services import check_seal
 from app.documents.sealing.services.export_job import run_next_export
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core.actor import Role
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain.states import DocumentState

@@ -12,8 +12,8 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, requires
 from app.records.retention import services as retention
-from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import Disposable
+from app.records.retention.domain.terms import Term
 from app.records.retention.queries.due import find_expired_items
 
 TERM = Term(1, "Styrelsen, § 12", date(2017, 1, 20))

@@ -21,8 +21,8 @@ from app.finance.books.domain.lines import (
     BookLine,
     StatementSection,
 )
-from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity
+from app.funding.ledger.domain.entries import Entry, Stage
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import format_day
 

@@ -9,9 +9,9 @@ from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
 from app.finance.budget.domain.plan import ZERO_AMOUNTS, Amounts, BudgetPlan, sort_items
-from app.finance.ledger.domain import LedgerRow
+from app.finance.ledger.domain.rows import LedgerRow
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
-from app.funding.ledger.domain import Stage
+from app.funding.ledger.domain.entries import Stage
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day, join_words
 

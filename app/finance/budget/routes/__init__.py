@@ -14,8 +14,8 @@ from app.finance.budget.forms import ForecastForm, FormData, StandingForm, TieFo
 from app.finance.budget.services import forecasts, standing_initiatives
 from app.finance.ledger.queries import Sources, read_follow_up, read_outlook
 from app.funding.figures.services import render_workbook
-from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity, label_activities
+from app.funding.ledger.domain.entries import Stage
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db

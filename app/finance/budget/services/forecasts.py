@@ -8,10 +8,10 @@ from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.models import OwnForecast
 from app.finance.budget.services import lock_budget_year, record_change, standing_initiatives
-from app.finance.ledger.domain import LedgerRow
 from app.finance.ledger.domain.forecast import is_booked_advance
-from app.funding.ledger.domain import Stage
+from app.finance.ledger.domain.rows import LedgerRow
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Stage
 from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterator, Sequence
 from datetime import date
 
-from app.finance.ledger.domain import LedgerRow
-from app.funding.ledger.domain import Entry, Ledger, Stage
+from app.finance.ledger.domain.rows import LedgerRow
 from app.funding.ledger.domain.activities import Activity, EarlyEnd
+from app.funding.ledger.domain.entries import Entry, Ledger, Stage
 from app.funding.ledger.domain.year_cost import compute_cost_so_far, compute_year_cost
 from app.funding.reports.domain.acceptance import compute_accepted
 from app.kernel.core.money import sum_by_key

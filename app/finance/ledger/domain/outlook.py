@@ -11,18 +11,18 @@ from app.finance.books.domain.lines import RESULTS, BookLine, StatementSection
 from app.finance.books.domain.outcome import format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.budget.domain.plan import BudgetPlan, Group
-from app.finance.ledger.domain import (
+from app.finance.ledger.domain.forecast import OVERLAP_TEXT, add_forecast, find_overlaps, find_spent_by_projects
+from app.finance.ledger.domain.rows import (
     LedgerRow,
     find_possible_duplicates,
     group_rows,
     is_booked_per_initiative,
     list_unbudgeted,
 )
-from app.finance.ledger.domain.forecast import OVERLAP_TEXT, add_forecast, find_overlaps, find_spent_by_projects
 from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
-from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Entry, Ledger, Measure, Stage
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day
 

@@ -7,12 +7,12 @@ from datetime import date
 
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.outcome import BookOutcome, accounts_path, format_whole_kronor
-from app.finance.ledger.domain import is_booked_per_initiative
 from app.finance.ledger.domain.forecast import find_owner_estimate
+from app.finance.ledger.domain.rows import is_booked_per_initiative
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
-from app.funding.ledger.domain import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.funding.ledger.domain.balance import Balance, compute_balance
+from app.funding.ledger.domain.entries import UNKNOWN_YEAR, Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.year_cost import YearCost, compute_year_cost, sum_undecided
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day, join_words

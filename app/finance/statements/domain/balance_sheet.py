@@ -10,7 +10,9 @@ from datetime import date
 from app.finance.books.domain import lines
 from app.finance.books.domain.lines import CURRENT_ASSETS, SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import CONTINGENCY_LABELS, BookOutcome, Contingencies
-from app.finance.statements.domain import (
+from app.finance.statements.domain.accounts import DIRECT_EQUITY_ITEM, Books, result_label
+from app.finance.statements.domain.movements import line_amount
+from app.finance.statements.domain.tables import (
     HEADINGS,
     UNKNOWN,
     Column,
@@ -20,8 +22,6 @@ from app.finance.statements.domain import (
     heading_item,
     total_item,
 )
-from app.finance.statements.domain.accounts import DIRECT_EQUITY_ITEM, Books, result_label
-from app.finance.statements.domain.movements import line_amount
 from app.funding.figures.domain.exhibits import Cell, Row, Table
 from app.kernel.text.swedish import join_words
 

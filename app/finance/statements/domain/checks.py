@@ -14,7 +14,8 @@ from app.finance.budget.domain.contribution_shares import MemberShare
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
 from app.finance.ledger.domain.year_end import Reconciliation
 from app.finance.ledger.domain.year_summary import compute_equity_limit
-from app.finance.statements.domain import FailedCheck, Frozen, earlier_form, operations
+from app.finance.statements.domain import earlier_form, operations
+from app.finance.statements.domain.tables import FailedCheck, Frozen
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.display import compute_percent, format_count
 from app.funding.figures.domain.exhibits import RowWeight, Table

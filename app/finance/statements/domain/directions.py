@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 
 from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL, STRUCTURAL
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
-from app.finance.statements.domain import Column, Item, MissingInput, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books, format_period_heading
+from app.finance.statements.domain.tables import Column, Item, MissingInput, build_amounts_table, total_item
 from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.domain.prose import Caveat, ProseField

@@ -10,7 +10,9 @@ from dateutil.relativedelta import relativedelta
 
 from app.finance.books.domain.lines import RESULTS, SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome
-from app.finance.statements.domain import (
+from app.finance.statements.domain.accounts import Books, format_period_until, result_label
+from app.finance.statements.domain.operations import Expected
+from app.finance.statements.domain.tables import (
     HEADINGS,
     Column,
     Item,
@@ -18,8 +20,6 @@ from app.finance.statements.domain import (
     describe_missing_columns,
     total_item,
 )
-from app.finance.statements.domain.accounts import Books, format_period_until, result_label
-from app.finance.statements.domain.operations import Expected
 from app.funding.figures.domain.exhibits import Table
 from app.kernel.core.money import sum_by_key
 

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 from app.finance.books.domain.outcome import is_year_end
-from app.finance.statements.domain import UNKNOWN, Exhibit, MissingInput
+from app.finance.statements.domain.tables import UNKNOWN, Exhibit, MissingInput
 from app.funding.figures.domain.display import HIDDEN, format_count, format_share, is_small, reveals_persons
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, build_count_cell
 from app.funding.figures.domain.goals import (

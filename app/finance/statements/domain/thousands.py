@@ -2,7 +2,8 @@
 
 from dataclasses import replace
 
-from app.finance.statements.domain import IN_KRONOR, Exhibit, Statements, checks
+from app.finance.statements.domain import checks
+from app.finance.statements.domain.tables import IN_KRONOR, Exhibit, Statements
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, RowWeight, Table, Unit
 

@@ -34,7 +34,7 @@ from app.funding.applications.services import (
     require_no_personal_numbers,
 )
 from app.funding.applying import queries
-from app.funding.applying.domain import build_own_contact
+from app.funding.applying.domain.receipt import build_own_contact
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office, is_preparatory_member
 from app.kernel.core.errors import DomainError, EditConflict

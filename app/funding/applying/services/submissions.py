@@ -44,8 +44,9 @@ from app.funding.applications.services import (
     register_in_case,
     store_scan,
 )
-from app.funding.applying import documents, domain, queries
-from app.funding.applying.domain import ExpectedSchedule, checks, completions, limits
+from app.funding.applying import documents, queries
+from app.funding.applying.domain import checks, completions, limits, receipt
+from app.funding.applying.domain.receipt import ExpectedSchedule
 from app.funding.applying.services import questions
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.payments.queries.costs import read_balance
@@ -417,7 +418,7 @@ def email_receipt(session: Session, application: Application, submission: Submis
         application=application,
         submission=submission,
         case_number=case_number,
-        sentences=domain.build_receipt_sentences(case_number, get_expected_schedule(session, application)),
+        sentences=receipt.build_receipt_sentences(case_number, get_expected_schedule(session, application)),
         received_on=received_at and clock.local_date(received_at),
         link=link,
     )

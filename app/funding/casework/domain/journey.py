@@ -11,7 +11,7 @@ from enum import StrEnum
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.applications.domain import states
 from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState, DecisionKind
-from app.funding.applying.domain import ExpectedSchedule
+from app.funding.applying.domain.receipt import ExpectedSchedule
 from app.kernel.text.stepper import Step
 
 _S, _E = ApplicationState, ApplicationEvent

@@ -22,8 +22,9 @@ from app.funding.applications.queries.calls import find_call_changes
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applications.routes import ONE, application_view, build_section_url
 from app.funding.applying import queries as applying_queries
-from app.funding.applying.domain import completions, describe_next_steps
+from app.funding.applying.domain import completions
 from app.funding.applying.domain.checks import SectionState
+from app.funding.applying.domain.receipt import describe_next_steps
 from app.funding.applying.services.declines import may_decline
 from app.funding.applying.services.submissions import CheckResult, check_answers, get_expected_schedule, is_late
 from app.funding.casework.domain import journey

@@ -7,9 +7,9 @@ from datetime import date
 from enum import StrEnum
 from fractions import Fraction
 
-from app.funding.figures import domain
-from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Measure
+from app.funding.figures.domain import measures
 from app.funding.figures.domain.display import compute_percent, format_count, format_share
+from app.funding.figures.domain.measures import BreakdownChoice, Common, FigureCount, Measure
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day
 
@@ -35,7 +35,7 @@ COMPUTED = {
 }
 # A typed result that its writer has said is not about persons, so rule SMALL does not apply.
 THINGS = "things"
-_CLASSES = {"work": domain.WORK_OR_STUDIES, "lasting": domain.WORK_OR_STUDIES | {Common.OTHER_LASTING}}
+_CLASSES = {"work": measures.WORK_OR_STUDIES, "lasting": measures.WORK_OR_STUDIES | {Common.OTHER_LASTING}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,10 +66,12 @@ class GoalResult:
 def compute_result(measure: str, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]) -> GoalResult:
     """Compute a goal's result from the participant figures."""
     if measure not in _CLASSES:
-        value = domain.sum_figures(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
+        value = measures.sum_figures(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
         return GoalResult(f"{format_count(value)} deltagare", value)
-    part = domain.sum_figures(counts, Measure.ENDED, breakdowns=domain.get_keys_in_classes(choices, _CLASSES[measure]))
-    whole = domain.sum_figures(counts, Measure.ENDED)
+    part = measures.sum_figures(
+        counts, Measure.ENDED, breakdowns=measures.get_keys_in_classes(choices, _CLASSES[measure])
+    )
+    whole = measures.sum_figures(counts, Measure.ENDED)
     return GoalResult(format_share(part, whole, "avslutade"), part, whole)
 
 

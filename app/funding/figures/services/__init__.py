@@ -14,10 +14,11 @@ from app.association.organisation import queries as organisation
 from app.documents.files import services as files
 from app.documents.kinds import RAPPORT
 from app.documents.word import Properties, Rendered, marks
-from app.funding.figures import domain, queries
+from app.funding.figures import queries
 from app.funding.figures.documents import Block, build_report_context, build_workbook, list_contents, with_entry_values
 from app.funding.figures.domain.exhibits import Table, WholeDocument
 from app.funding.figures.domain.goals import JudgedGoal
+from app.funding.figures.domain.measures import UNKNOWN, BreakdownChoice, FigureCount
 from app.funding.figures.models import Breakdown, Figure, FigureBatch, Goal
 from app.funding.figures.services import contents_pages
 from app.kernel.core import clock
@@ -43,7 +44,7 @@ def save_batch(
     actor: Actor,
     subject: audit_log.HasIdentity,
     source: str,
-    counts: Iterable[domain.FigureCount],
+    counts: Iterable[FigureCount],
     goals: Iterable[JudgedGoal],
     replaces_id: int | None,
     reason: str,
@@ -65,7 +66,7 @@ def save_batch(
     return batch
 
 
-def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownChoice) -> None:
+def save_breakdown(session: Session, *, actor: Actor, choice: BreakdownChoice) -> None:
     """Change a breakdown, or add one that has no key yet.
 
     Raises:
@@ -73,7 +74,7 @@ def save_breakdown(session: Session, *, actor: Actor, choice: domain.BreakdownCh
     """
     others = {option.key: option for option in queries.list_breakdown_choices(session)}
     before = others.pop(choice.key, None)
-    if choice.key in domain.UNKNOWN:  # the built-in options "Okänd"
+    if choice.key in UNKNOWN:  # the built-in options "Okänd"
         raise DomainError("breakdown.unknown_stays")
     names = {option.name.casefold() for option in others.values() if option.listing is choice.listing}
     if choice.name.casefold() in names:

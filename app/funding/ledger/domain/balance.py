@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.ledger.domain import Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Ledger, Measure, Stage
 from app.funding.ledger.domain.year_cost import YearCost, compute_cost_so_far, is_year_cost_known
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day, join_words

@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Entry, Ledger, Measure, Stage
 from app.funding.reports.domain.acceptance import compute_accepted, count_claimed_cost
 
 

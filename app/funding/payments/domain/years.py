@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.domain.activities import Activity
+from app.funding.ledger.domain.entries import Ledger, Measure
 from app.funding.payments.domain.account import LineAccount
 
 

@@ -12,8 +12,8 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.domain import Entry, Ledger, Stage
 from app.funding.ledger.domain.balance import Balance, compute_balance
+from app.funding.ledger.domain.entries import Entry, Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_initiative
 from app.funding.payments.domain.account import LineAccount
 from app.funding.payments.queries.balances import get_account

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session, aliased
 
 from app.funding.agreements.queries import list_changes_under_way
 from app.funding.applications.domain.grant_changes import Topic
-from app.funding.figures.domain import Measure
+from app.funding.figures.domain.measures import Measure
 from app.funding.figures.models import Figure
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative

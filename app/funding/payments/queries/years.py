@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import describe_owners
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_grants, read_initiative
 from app.funding.payments.domain.account import Account
 from app.funding.payments.domain.years import YearAccount, summarize_year

@@ -5,8 +5,8 @@ from collections.abc import Iterable
 from flask import Blueprint, flash, render_template, request
 
 from app.funding.applications.queries.doubts import list_doubts
-from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import label_activities
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments import documents, forms, queries, routes
 from app.funding.payments.domain.requests import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState

@@ -5,7 +5,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import count as count_from
 from typing import NamedTuple
 
-from app.funding.figures.domain import (
+from app.funding.figures.domain.derivation import Figure, find_withheld
+from app.funding.figures.domain.display import hide_small_groups, is_small, is_unanimous
+from app.funding.figures.domain.measures import (
     GENDERS,
     WORK_OR_STUDIES,
     BreakdownChoice,
@@ -16,8 +18,6 @@ from app.funding.figures.domain import (
     Measure,
     get_keys_in_classes,
 )
-from app.funding.figures.domain.derivation import Figure, find_withheld
-from app.funding.figures.domain.display import hide_small_groups, is_small, is_unanimous
 
 
 class Count(NamedTuple):

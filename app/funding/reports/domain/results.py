@@ -3,8 +3,6 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from app.funding.figures import domain
-from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing
 from app.funding.figures.domain.display import (
     compute_percent,
     describe_hidden_groups,
@@ -12,6 +10,7 @@ from app.funding.figures.domain.display import (
     format_percent_change,
     format_share,
 )
+from app.funding.figures.domain.measures import LISTING_WORDS, BreakdownChoice, FigureCount, Gender, Listing
 from app.funding.reports.domain.participant_counts import Count, choice_count, count_participants
 
 COLUMNS = {
@@ -57,7 +56,7 @@ class ParticipantResults:
     def charts(self) -> dict[str, Sequence[Bar]]:
         """Return the charts that have something to show, by heading."""
         bars_by_listing = {Listing.REASON: self.reasons, Listing.REFERRER: self.referrers}
-        return {domain.LISTING_WORDS[listing]: bars for listing, bars in bars_by_listing.items() if bars}
+        return {LISTING_WORDS[listing]: bars for listing, bars in bars_by_listing.items() if bars}
 
     @property
     def hidden_note(self) -> str:

@@ -10,11 +10,11 @@ from itertools import accumulate, product
 from typing import Any
 
 from app.funding.agreements.domain.terms import GrantedLine
-from app.funding.figures import domain
-from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.funding.figures.domain import goals as goal_rules
+from app.funding.figures.domain import measures
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
+from app.funding.figures.domain.measures import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.carry_over import share_unused
 from app.funding.reports.domain.acceptance import ReportedCosts
@@ -220,17 +220,17 @@ class Sheet:
 
     def _iter_participant_questions(self) -> Iterator[tuple[str, Question]]:
         if not self.individual:
-            yield "attended", Question(domain.MEASURE_WORDS[Measure.ATTENDED])
+            yield "attended", Question(measures.MEASURE_WORDS[Measure.ATTENDED])
             return
         rows = {} if self.earlier else {"carried": "Pågående vid periodens början"}
         rows |= {"new": "Nya", "ended": "Avslutade"}
         rows |= {f"why-{choice.key}": choice.name for choice in self.reasons}
         for row, label in rows.items():
-            for gender, gender_label in domain.GENDERS.items():
+            for gender, gender_label in measures.GENDERS.items():
                 yield f"{row}-{gender}", Question(f"{label}, {gender_label.lower()}")
         for choice in self.referrers:
             yield f"from-{choice.key}", Question(choice.name)
-        yield "volume", Question(domain.MEASURE_WORDS[Measure.VOLUME])
+        yield "volume", Question(measures.MEASURE_WORDS[Measure.VOLUME])
         yield "own_total", Question("Deltagare under perioden enligt er egen lista")
         yield "own_ongoing", Question("Pågående vid periodens slut enligt er egen lista")
 
@@ -270,14 +270,14 @@ class Sheet:
 
     def row(self, name: str) -> list[int]:
         """Return a row's numeric answers, one per gender."""
-        return [self.count(f"{name}-{gender}") for gender in domain.GENDERS]
+        return [self.count(f"{name}-{gender}") for gender in measures.GENDERS]
 
     @cached_property
     def rows(self) -> dict[str, list[int]]:
         """Return every row about participants by gender, typed or computed (rule FLOW)."""
         new, ended = self.row("new"), self.row("ended")
         opening = (
-            [domain.count_ongoing(self.before, gender) for gender in domain.GENDERS]
+            [measures.count_ongoing(self.before, gender) for gender in measures.GENDERS]
             if self.earlier
             else self.row("carried")
         )
@@ -298,7 +298,7 @@ class Sheet:
     def counts(self) -> list[FigureCount]:
         """Return the answers as figures; those who ended are counted once, by reason."""
         figure_by_field = {kind.value: (kind, Gender.ALL, "") for kind in (Measure.VOLUME, Measure.ATTENDED)}
-        for gender in domain.GENDERS:
+        for gender in measures.GENDERS:
             figure_by_field |= {f"{kind}-{gender}": (kind, gender, "") for kind in (Measure.CARRIED, Measure.NEW)}
             figure_by_field |= {
                 f"why-{choice.key}-{gender}": (Measure.ENDED, gender, choice.key) for choice in self.reasons
@@ -384,10 +384,10 @@ def _check_flow(sheet: Sheet) -> Iterator[DomainError]:
     Later reports are checked too, since a correction changes their opening numbers.
     """
     rows = sheet.rows
-    for index, (gender, gender_label) in enumerate(domain.GENDERS.items()):
+    for index, (gender, gender_label) in enumerate(measures.GENDERS.items()):
         ongoing, ended, field = rows["ongoing"][index], rows["ended"][index], f"ended-{gender}"
         lowest = min(
-            accumulate((domain.count_ongoing(later_counts, gender) for later_counts in sheet.later), initial=ongoing)
+            accumulate((measures.count_ongoing(later_counts, gender) for later_counts in sheet.later), initial=ongoing)
         )
         if ongoing < 0:
             yield DomainError("report.flow", field=field, who=gender_label, ended=ended, there=ongoing + ended)
@@ -412,7 +412,7 @@ def _describe_mismatch(whole: int, parts: int) -> dict[str, str]:
 
 def _check_reasons(sheet: Sheet) -> Iterator[DomainError]:
     """Check that the reasons add up to those who ended, per gender (rule ENDS)."""
-    for index, (gender, gender_label) in enumerate(domain.GENDERS.items()):
+    for index, (gender, gender_label) in enumerate(measures.GENDERS.items()):
         whole, parts = sheet.rows["ended"][index], sheet.rows["reasons"][index]
         if whole != parts:
             field = f"why-{sheet.reasons[0].key}-{gender}"
@@ -421,7 +421,7 @@ def _check_reasons(sheet: Sheet) -> Iterator[DomainError]:
 
 def _check_referrers(sheet: Sheet) -> Iterator[DomainError]:
     """Check that the referrals add up to the new participants (rule ENDS)."""
-    whole, parts = sum(sheet.rows["new"]), domain.sum_figures(sheet.counts, Measure.REFERRED)
+    whole, parts = sum(sheet.rows["new"]), measures.sum_figures(sheet.counts, Measure.REFERRED)
     if whole != parts:
         field = f"from-{sheet.referrers[0].key}"
         yield DomainError("report.referrers", field=field, **_describe_mismatch(whole, parts))
@@ -530,11 +530,11 @@ def build_live_texts(sheet: Sheet, parse_errors: Mapping[str, str]) -> dict[str,
     text_by_slot: dict[str, str] = {}
     for name, row in sheet.rows.items():
         text_by_slot |= {
-            f"{name}-{gender}": format_count(count) for gender, count in zip(domain.GENDERS, row, strict=True)
+            f"{name}-{gender}": format_count(count) for gender, count in zip(measures.GENDERS, row, strict=True)
         }
         text_by_slot[name] = format_count(sum(row))
-    text_by_slot["referred"] = format_count(domain.sum_figures(sheet.counts, Measure.REFERRED))
-    text_by_slot["used"] = format_kronor(domain.sum_figures(sheet.counts, Measure.USED))
+    text_by_slot["referred"] = format_count(measures.sum_figures(sheet.counts, Measure.REFERRED))
+    text_by_slot["used"] = format_kronor(measures.sum_figures(sheet.counts, Measure.USED))
     checks = {"flow": _check_flow(sheet), "reasons": _check_reasons(sheet), "referrers": _check_referrers(sheet)}
     checks["forecast"] = _check_forecast(sheet)
     for key in sheet.goals:

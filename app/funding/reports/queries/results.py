@@ -8,8 +8,8 @@ from itertools import takewhile
 from sqlalchemy.orm import Session
 
 from app.funding.figures import queries as figures
-from app.funding.figures.domain import FigureCount, Measure, sum_figures
 from app.funding.figures.domain.goals import JudgedGoal, describe_counted_time, recompute_goal
+from app.funding.figures.domain.measures import FigureCount, Measure, sum_figures
 from app.funding.initiatives.models import Initiative
 from app.funding.reports.domain.periods import Period, ReportState
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results

@@ -8,7 +8,7 @@ from typing import Any
 from flask import Blueprint, make_response, request
 
 from app.association.organisation import queries as organisation
-from app.funding.figures.domain import GENDERS
+from app.funding.figures.domain.measures import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE
 from app.funding.payments.queries import get_account

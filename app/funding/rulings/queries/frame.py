@@ -13,7 +13,7 @@ from app.association.register.domain.rulings import FrameUse
 from app.funding.applications import models
 from app.funding.applications.domain.states import PENDING, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments import queries as payment_queries
 from app.funding.rulings import queries

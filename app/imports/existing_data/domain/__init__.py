@@ -1,6 +1,7 @@
 """Pure data shapes for imported files, and the rules that extract facts from them."""
 
-from app.imports.existing_data.domain import calendar, initiatives, minutes, people, register
+from app.imports.existing_data.domain import calendar, initiatives, people, register
+from app.imports.existing_data.domain.minutes import decision_rows
 from app.kernel.core.actor import is_office, permission
 
 MOVE_IN = permission("moving_in.move_in", is_office)
@@ -8,7 +9,7 @@ MOVE_IN = permission("moving_in.move_in", is_office)
 SENTENCES = {
     **calendar.SENTENCES,
     **initiatives.SENTENCES,
-    **minutes.SENTENCES,
+    **decision_rows.SENTENCES,
     **register.SENTENCES,
     **people.SENTENCES,
     "moving_in.scanned": (

@@ -5,7 +5,8 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.imports.existing_data.domain import minutes, source
+from app.imports.existing_data.domain import source
+from app.imports.existing_data.domain.minutes import decision_rows
 from app.imports.existing_data.domain.rows import Context, ImportRow
 from app.imports.existing_data.services.kind import CreatedIds, Kind, SaveContext
 from app.kernel.core.actor import Actor
@@ -42,7 +43,7 @@ def _describe_duplicate(saving: SaveContext, _row: ImportRow) -> str:
 
 def _save_minutes(saving: SaveContext, row: ImportRow) -> None:
     """Import the minutes and advance the § counter; refuse numbers already in use."""
-    session, facts = saving.session, minutes.build_minutes_facts(row)
+    session, facts = saving.session, decision_rows.build_minutes_facts(row)
     if saving.actor is None and "last_number" in row.doubts:  # a command has nobody to ask
         raise DomainError("moving_in.minutes_unconfirmed")
     body_id, year = _get_body_id(session, row), facts.held_on.year
@@ -84,9 +85,9 @@ KIND = Kind(
     name="minutes",
     label="Tidigare protokoll",
     hint="Justerade protokoll i Word eller PDF, en fil för varje sammanträde.",
-    groups=minutes.GROUPS,
-    read=lambda source, context, _mapper: minutes.read_minutes(source, context),
-    as_json=minutes.as_json,
+    groups=decision_rows.GROUPS,
+    read=lambda source, context, _mapper: decision_rows.read_minutes(source, context),
+    as_json=decision_rows.as_json,
     describe_duplicate=_describe_duplicate,
     save=_save_minutes,
     check=_check_body,

@@ -26,7 +26,8 @@ from app.meetings.agenda.domain.summons.replies import accepts_replies
 from app.meetings.agenda.policies import FOLLOW_SUMMONS, PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.routes.annexes import annex_pages
 from app.meetings.agenda.services.summons import send_summons
-from app.meetings.reader import domain, queries, services
+from app.meetings.reader import queries, services
+from app.meetings.reader.domain import read_state
 from app.meetings.reader.queries import NoteRow
 from app.meetings.reader.routes import annexes
 from app.meetings.reader.routes.note_form import NoteForm
@@ -77,7 +78,7 @@ def papers(day: date) -> ViewResponse:
     items = meeting_papers.items
     owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id}
     mark, item_digests = (queries.find_read_mark(session, **owner_filter), queries.compute_item_digests(items))
-    changed = domain.describe_changes_since_read(mark.digests if mark else None, item_digests)
+    changed = read_state.describe_changes_since_read(mark.digests if mark else None, item_digests)
     if mark is None and items:
         _mark_first_read(meeting, item_digests)
     if mark is None or changed:
@@ -106,11 +107,11 @@ def papers(day: date) -> ViewResponse:
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None and note.text],
         size=_get_text_size(),
-        sizes=domain.SIZE_WORDS,
+        sizes=read_state.SIZE_WORDS,
         last_day=meeting.hours.last_day,
         offline=may_be_saved,
         shown_at=clock.now(),
-        far_off=domain.may_be_cleared(meeting.held_on, clock.today()),
+        far_off=read_state.may_be_cleared(meeting.held_on, clock.today()),
     )
     response = make_response(page)
     response.headers["X-Reader"] = str(actor.user_id)
@@ -154,7 +155,7 @@ def _reattach_orphan_notes(notes: Iterable[NoteRow], items: Iterable[agenda_quer
     return note_rows
 
 
-def _mark_first_read(meeting: Meeting, item_digests: domain.Digests) -> None:
+def _mark_first_read(meeting: Meeting, item_digests: read_state.Digests) -> None:
     """Mark the papers as read on the first visit, so that later visits show changes."""
     try:
         with db.new_transaction() as session:
@@ -172,10 +173,10 @@ def _record_summons_opened(meeting: Meeting) -> None:
         send_summons.record_opening_separately(session, summons_id=summons.id, person_id=require_actor().person_id)
 
 
-def _get_text_size() -> domain.TextSize:
+def _get_text_size() -> read_state.TextSize:
     """Return the text size that this device has chosen."""
     cookie = request.cookies.get(_SIZE_COOKIE, "")
-    return domain.TextSize(cookie) if cookie in set(domain.TextSize) else domain.TextSize.ORDINARY
+    return read_state.TextSize(cookie) if cookie in set(read_state.TextSize) else read_state.TextSize.ORDINARY
 
 
 @pages.post(_PAPERS)
@@ -197,7 +198,7 @@ def text_size(day: date) -> ViewResponse:
     """Store the chosen text size in a cookie on this device."""
     size = request.form.get("size", "")
     response = make_response(web.redirect_to("reading.papers", day=day))
-    if size in set(domain.TextSize):
+    if size in set(read_state.TextSize):
         response.set_cookie(
             _SIZE_COOKIE, size, max_age=_YEAR_SECONDS, samesite="Lax", secure=request.is_secure, path="/"
         )

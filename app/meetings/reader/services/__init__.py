@@ -11,7 +11,7 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import EditConflict
 from app.meetings.reader import queries
-from app.meetings.reader.domain import Digests
+from app.meetings.reader.domain.read_state import Digests
 from app.meetings.reader.models import PrivateNote, ReadMark
 
 if TYPE_CHECKING:

@@ -23,7 +23,8 @@ from app.meetings.agenda.queries import AnnexRow
 from app.meetings.agenda.queries.meeting.meetings import SentPapers
 from app.meetings.agenda.queries.summons.sent_papers import find_sent_papers
 from app.meetings.agenda.services.summons import link_tokens
-from app.meetings.reader import domain, queries
+from app.meetings.reader import queries
+from app.meetings.reader.domain import read_state
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -33,7 +34,7 @@ _HASH_LENGTH = 4  # characters for each annex: a proxy limits the size of a head
 
 def may_be_saved(meeting: Meeting) -> bool:
     """Return whether a device may keep the meeting's documents: through its last day, unless it is cancelled."""
-    is_not_over = domain.may_keep_offline(meeting.hours.last_day, clock.today())
+    is_not_over = read_state.may_keep_offline(meeting.hours.last_day, clock.today())
     return is_not_over and meeting.state is not MeetingState.CANCELLED
 
 

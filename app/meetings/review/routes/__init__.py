@@ -25,7 +25,8 @@ from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, is_signer
-from app.meetings.review import domain, queries, services
+from app.meetings.review import queries, services
+from app.meetings.review.domain import draft_changes
 from app.meetings.review.forms import CommentForm, RefusalForm
 from app.meetings.review.models import ReviewComment
 from app.meetings.review.services.reminders import remind_signer
@@ -72,9 +73,9 @@ def comment(day: date, version_id: int) -> ViewResponse:
     version = _get_version_or_404(day, version_id, COMMENT_MINUTES)
     form = CommentForm()
     place = form.place_number
-    if place is None or place not in domain.map_parts_by_place(version.data):
+    if place is None or place not in draft_changes.map_parts_by_place(version.data):
         raise NotFound
-    form.bind_to_place(place, domain.map_labels_by_place(version.data)[place])
+    form.bind_to_place(place, draft_changes.map_labels_by_place(version.data)[place])
     if form.validate_on_submit() and form.run_service(
         services.add_comment,
         actor=require_actor(),
@@ -163,7 +164,7 @@ def _change_comment_state(
         return flash_and_redirect(
             success_message, "minutes.edit", day=meeting.day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}"
         )
-    place = paragraph.number if paragraph else domain.FRONT
+    place = paragraph.number if paragraph else draft_changes.FRONT
     if changed_comment.version is not None:
         return _redirect_to_review(changed_comment.version, success_message, place)
     endpoint = "review.draft" if facts.writable else "review.newest"
@@ -199,7 +200,7 @@ class Beside:
     place: int
     label: str
     comments: tuple[ReviewComment, ...]
-    changes: tuple[domain.Difference, ...]
+    changes: tuple[draft_changes.Difference, ...]
     new: bool
     form: CommentForm | None
 
@@ -222,8 +223,8 @@ def _render_review_page(
         inside=actor.may(READ_MEETINGS, version.meeting),
         version=version,
         d=context if version.voided_at else build_signed_context(version),
-        immediate=domain.map_labels_by_place(context) if version.paragraph_id else None,
-        paragraphs=[place for place in margins if place != domain.FRONT],
+        immediate=draft_changes.map_labels_by_place(context) if version.paragraph_id else None,
+        paragraphs=[place for place in margins if place != draft_changes.FRONT],
         beside_template="meetings/review/_beside.html",
         beside=margins,
         comment_url=url_for("review.comment", day=version.meeting.day, version_id=version.id),
@@ -259,7 +260,7 @@ def _find_replacing_version_id(version: MinutesVersion) -> int | None:
 
 
 def _find_last_read_version(
-    readings: list[domain.ReadingRow], version: MinutesVersion, person_id: int
+    readings: list[draft_changes.ReadingRow], version: MinutesVersion, person_id: int
 ) -> MinutesVersion | None:
     """Return the version that a signer read last before this one, None for the first."""
     earlier_readings = [row for row in readings if row.person_id == person_id and row.version_id != version.id]
@@ -271,22 +272,22 @@ def _build_margins(
 ) -> dict[int, Beside]:
     """Build the comments, changes since last read and comment form for each place."""
     context = version.data
-    labels = domain.map_labels_by_place(context)
+    labels = draft_changes.map_labels_by_place(context)
     ids_by_number = queries.map_paragraph_ids(db.session(), version.meeting_id)
     by_paragraph: dict[int | None, list[ReviewComment]] = {}
     for row in queries.list_comments(db.session(), version):
         by_paragraph.setdefault(row.paragraph_id, []).append(row)
-    old_parts = domain.map_parts_by_place(last_read.data) if last_read else {}
+    old_parts = draft_changes.map_parts_by_place(last_read.data) if last_read else {}
     return {
         place: Beside(
             place=place,
             label=labels[place],
             comments=tuple(by_paragraph.get(ids_by_number[place] if place else None, ())),
-            changes=tuple(domain.diff_part(place, old_parts.get(place), part)) if last_read else (),
+            changes=tuple(draft_changes.diff_part(place, old_parts.get(place), part)) if last_read else (),
             new=bool(last_read) and place not in old_parts,
             form=_choose_comment_form(place, labels[place], comment_form, open_=open_),
         )
-        for place, part in domain.map_parts_by_place(context).items()
+        for place, part in draft_changes.map_parts_by_place(context).items()
     }
 
 
@@ -300,7 +301,7 @@ def _choose_comment_form(
 
 
 def _build_signer_rows(
-    version: MinutesVersion, readings: list[domain.ReadingRow], ready_ids: set[int]
+    version: MinutesVersion, readings: list[draft_changes.ReadingRow], ready_ids: set[int]
 ) -> list[dict[str, Any]]:
     addresses = queries.map_signer_emails(db.session(), version.id)
     last_readings = {row.person_id: row for row in readings}  # the newest of each comes last
@@ -319,11 +320,11 @@ def _build_signer_rows(
     ]
 
 
-def _describe_changes_since(reading: domain.ReadingRow | None, version: MinutesVersion) -> str:
+def _describe_changes_since(reading: draft_changes.ReadingRow | None, version: MinutesVersion) -> str:
     """Return what has changed since a signer read an earlier version."""
     if reading is None or reading.version_id == version.id:
         return ""
-    return domain.describe_changed_places(reading.fingerprints, version.data)
+    return draft_changes.describe_changed_places(reading.fingerprints, version.data)
 
 
 _PANEL_STATES = frozenset({MeetingState.FROZEN, MeetingState.MINUTES_DRAFTING})

@@ -20,7 +20,8 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.routes import get_meeting_for_minutes
 from app.meetings.minutes.services.access import build_current_context
-from app.meetings.review import domain, queries
+from app.meetings.review import queries
+from app.meetings.review.domain.draft_changes import FRONT, FRONT_WORDS
 from app.meetings.review.forms import CommentForm
 from app.meetings.review.routes import Beside, pages
 from app.meetings.review.services import drafts
@@ -89,7 +90,7 @@ def comment_on_draft(day: date) -> ViewResponse:
         text=form.text.data or "",
     ):
         paragraph = minutes.load_minutes(db.session(), meeting.id).paragraph(paragraph_id)
-        anchor = f"granska-{paragraph.number if paragraph else domain.FRONT}"
+        anchor = f"granska-{paragraph.number if paragraph else FRONT}"
         return flash_and_redirect("Kommentaren är sparad.", "review.draft", day=day, _anchor=anchor)
     return _render_draft_page(meeting, form)
 
@@ -120,7 +121,7 @@ def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> 
     facts = minutes.load_minutes(session, meeting.id)
     comments = queries.list_meeting_comments(session, meeting.id)
     places = {
-        0: (domain.FRONT, domain.FRONT_WORDS),
+        0: (FRONT, FRONT_WORDS),
         **{paragraph.id: (paragraph.number, paragraph.label) for paragraph in facts.paragraphs},
     }
     # What was typed about a § that has gone meanwhile comes back at the front page.

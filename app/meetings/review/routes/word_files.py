@@ -17,7 +17,8 @@ from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.policies import READ_MINUTES, WRITE_MINUTES
 from app.meetings.minutes.routes import get_meeting_for_minutes
-from app.meetings.review import domain, queries
+from app.meetings.review import queries
+from app.meetings.review.domain.draft_changes import FRONT
 from app.meetings.review.domain.word_edits import Target
 from app.meetings.review.forms import EditedMinutesForm
 from app.meetings.review.routes import COMMENT_MINUTES, pages
@@ -120,7 +121,7 @@ def apply(day: date, comment_id: int) -> ViewResponse:
     paragraph = facts.paragraph(comment.paragraph_id or 0)
     if facts.writable and paragraph and request.form.get("page") == "editor":
         return redirect_to("minutes.edit", day=day, oppen=paragraph.place, _anchor=f"rad-{paragraph.place}")
-    anchor = f"granska-{paragraph.number if paragraph else domain.FRONT}"
+    anchor = f"granska-{paragraph.number if paragraph else FRONT}"
     return redirect_to("review.draft" if facts.writable else "review.newest", day=day, _anchor=anchor)
 
 

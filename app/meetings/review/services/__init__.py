@@ -16,7 +16,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.review import models, notifications, queries
-from app.meetings.review.domain import compute_fingerprints, map_labels_by_place
+from app.meetings.review.domain.draft_changes import compute_fingerprints, map_labels_by_place
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion

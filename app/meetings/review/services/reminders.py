@@ -13,7 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
 from app.meetings.review import notifications, queries
-from app.meetings.review.domain import WaitingSigner, list_reminder_offsets
+from app.meetings.review.domain.draft_changes import WaitingSigner, list_reminder_offsets
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion

@@ -38,8 +38,8 @@ from app.meetings.minutes.queries.frozen_versions import list_versions
 from app.meetings.minutes.services import access
 from app.meetings.minutes.services.decision.decision_clauses import lock_decision_for_edit, store_decision
 from app.meetings.minutes.services.paragraphs import paragraph_edits
-from app.meetings.review import domain, queries, services
-from app.meetings.review.domain import merging, word_clauses, word_comparison, word_edits, word_layout
+from app.meetings.review import queries, services
+from app.meetings.review.domain import draft_changes, merging, word_clauses, word_comparison, word_edits, word_layout
 from app.meetings.review.domain.word_edits import Edit, Present, Target
 from app.meetings.review.domain.word_layout import COVER, Heading, Keys, Layout, Section
 from app.meetings.review.models import ReviewComment, WordEdit
@@ -176,16 +176,16 @@ def _build_comparison(
     context = access.build_current_context(session, facts)
     today = read_returned(files.render_document(session, PROTOKOLL, context).content)
     today_by_id = word_layout.divide(_build_layout(meeting, today, _list_headings(facts)), today.lines, keys)
-    parts = domain.map_parts_by_place(context)
+    parts = draft_changes.map_parts_by_place(context)
     # Today's state of the cover page and of each §.
-    present = {COVER: Present(today_by_id[COVER], {}, domain.extract_texts(domain.FRONT, context))}
+    present = {COVER: Present(today_by_id[COVER], {}, draft_changes.extract_texts(draft_changes.FRONT, context))}
     elections = queries.list_election_digests(session, meeting.id)
     for paragraph in facts.paragraphs:
         part = parts[paragraph.number]
         present[paragraph.id] = Present(
             lines=today_by_id.get(paragraph.id, ()),
             fields=_map_fields(facts, paragraph, elections),
-            parts=domain.extract_texts(paragraph.number, part),
+            parts=draft_changes.extract_texts(paragraph.number, part),
             is_attested=_is_attested(paragraph),
             has_ruling=word_clauses.has_ruling(paragraph, compute_decision(facts, paragraph)),
             proposal=[part["forslag_inledning"], *part["forslag"]],

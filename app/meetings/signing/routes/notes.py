@@ -23,8 +23,8 @@ from app.meetings.minutes.queries.case_paragraphs import list_confirmations
 from app.meetings.minutes.services.attendance import roster
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.paragraphs import reported_records
-from app.meetings.review import domain as review
 from app.meetings.review import queries as review_queries
+from app.meetings.review.domain import draft_changes
 from app.meetings.review.routes import find_version_read_before
 
 if TYPE_CHECKING:
@@ -32,16 +32,16 @@ if TYPE_CHECKING:
     from app.meetings.review.models import ReviewComment
 
 
-def compare_with_sources(session: Session, version: MinutesVersion) -> tuple[list[str], list[review.Difference]]:
+def compare_with_sources(session: Session, version: MinutesVersion) -> tuple[list[str], list[draft_changes.Difference]]:
     """Return what has been corrected elsewhere since a version was locked: as sentences, and parts of the text."""
     facts = load_minutes(session, version.meeting_id)
-    locked = review.map_parts_by_place(version.data)
+    locked = draft_changes.map_parts_by_place(version.data)
     context = minutes_lock.build_context_for_comparing(session, facts, version)
-    current = review.map_parts_by_place(context)
+    current = draft_changes.map_parts_by_place(context)
     differences = [
         replace(difference, label=f"{label}: {difference.label}")
-        for place, label in review.map_labels_by_place(version.data).items()
-        for difference in review.diff_part(place, locked[place], current[place])
+        for place, label in draft_changes.map_labels_by_place(version.data).items()
+        for difference in draft_changes.diff_part(place, locked[place], current[place])
     ]
     sentences = [change.sentence for change in roster.list_seat_changes(session, facts)]
     sentences += [problem.sentence for problem in reported_records.warn_of_bullets(session, facts)]
@@ -65,25 +65,25 @@ def list_signer_notes(
 
 def _build_note(version: MinutesVersion, topic: str, place: int, title: str, text: str, link: str = "") -> Note:
     """Build a note at a §, or above the document for the front page. ``link`` leads to that place in the review."""
-    label = review.map_labels_by_place(version.data).get(place, "")
-    within = "" if place == review.FRONT else label_to_anchor(label)
+    label = draft_changes.map_labels_by_place(version.data).get(place, "")
+    within = "" if place == draft_changes.FRONT else label_to_anchor(label)
     href = url_for("review.review", day=version.meeting.day, version_id=version.id, _anchor=f"granska-{place}")
     answers = (Answer(link, href),) if link else ()
     return Note(f"{topic}:{place}", NoteKind.WARNING, title, text, within=within, answers=answers)
 
 
 def _format_place(version: MinutesVersion, place: int) -> str:
-    return review.map_labels_by_place(version.data).get(place, review.FRONT_WORDS).lower()
+    return draft_changes.map_labels_by_place(version.data).get(place, draft_changes.FRONT_WORDS).lower()
 
 
 def _list_changes(session: Session, version: MinutesVersion, actor: Actor) -> Iterator[Note]:
     earlier = find_version_read_before(session, version, actor)
     if earlier is None:
         return
-    places = review.list_changed_places(review.compute_fingerprints(earlier.data), version.data)
+    places = draft_changes.list_changed_places(draft_changes.compute_fingerprints(earlier.data), version.data)
     if not places:
         text = f"Du läste version {earlier.number}, och inget har ändrats sedan dess."
-        yield _build_note(version, "unchanged", review.FRONT, "Texten är densamma", text)
+        yield _build_note(version, "unchanged", draft_changes.FRONT, "Texten är densamma", text)
     for place in places:
         text = f"Du läste version {earlier.number}, och {_format_place(version, place)} har ändrats sedan dess."
         yield _build_note(
@@ -100,7 +100,7 @@ def _list_comments(session: Session, version: MinutesVersion, actor: Actor) -> I
     places = {paragraph_id: number for number, paragraph_id in paragraph_ids.items()}
     threads: dict[int, list[ReviewComment]] = defaultdict(list)
     for comment in comments:
-        threads[places.get(comment.paragraph_id or 0, review.FRONT)].append(comment)
+        threads[places.get(comment.paragraph_id or 0, draft_changes.FRONT)].append(comment)
     for place, thread in threads.items():
         if not any(comment.open for comment in thread):
             continue
@@ -139,7 +139,7 @@ def _describe_comment(comment: ReviewComment, actor: Actor) -> str:
 
 
 def _list_confirmed_wordings(session: Session, version: MinutesVersion) -> Iterator[Note]:
-    labels = review.map_labels_by_place(version.data)
+    labels = draft_changes.map_labels_by_place(version.data)
     for place, sentence in list_confirmations(session, version.meeting_id).items():
         if place in labels:
             yield _build_note(version, "confirmed", place, f"Bekräftat om {labels[place]}", sentence)

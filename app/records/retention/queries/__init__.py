@@ -6,7 +6,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.records.retention.domain import Term, Terms
+from app.records.retention.domain.terms import Term, Terms
 from app.records.retention.models import RetentionTerm
 
 

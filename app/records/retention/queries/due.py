@@ -22,8 +22,8 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.records.erasure import queries as erasure
 from app.records.erasure.queries.protection import is_recent_bookkeeping, list_referring_columns
 from app.records.record_requests.models import RecordRequest
-from app.records.retention.domain import DueItem, Term, compute_first_kept_day
 from app.records.retention.domain.kinds import Disposable
+from app.records.retention.domain.terms import DueItem, Term, compute_first_kept_day
 from app.records.retention.queries.unsent import list_idle_drafts
 from app.site.messages.models import OfficeMessage
 

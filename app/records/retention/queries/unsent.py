@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Invitation, Person, User
 from app.association.organisation.models import Seat
 from app.funding.applications.models import Application, ApplicationFile, ApplicationSection, Collaborator
-from app.funding.applying.domain import build_own_contact
+from app.funding.applying.domain.receipt import build_own_contact
 from app.funding.applying.models import SectionComment
 from app.kernel.core.actor import Role
 from app.kernel.database.audit_log import AuditEntry

@@ -8,9 +8,10 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.kernel.text.sensitive_content import personal_number_spans
-from app.records.retention import domain, queries
-from app.records.retention.domain import Term
+from app.records.retention import queries
+from app.records.retention.domain import terms
 from app.records.retention.domain.kinds import DISPOSABLE_KINDS, Disposable
+from app.records.retention.domain.terms import Term
 from app.records.retention.models import RetentionTerm
 from app.records.retention.queries.due import list_due_items
 
@@ -23,7 +24,7 @@ def _find_row(session: Session, key: Disposable) -> RetentionTerm | None:
 
 def set_term(session: Session, *, actor: Actor, key: Disposable, term: Term) -> None:
     """Store a decided term (rule O7) and make this year's review due; erase nothing."""
-    domain.require_valid_term(key, term, today=clock.today())
+    terms.require_valid_term(key, term, today=clock.today())
     if not term.decision.strip():
         raise DomainError("erasure.reference_missing", field="decision")
     if personal_number_spans(term.decision):

@@ -16,8 +16,8 @@ from app.records.erasure import services as erasure
 from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.services.emails import blank_email
 from app.records.retention import queries, services
-from app.records.retention.domain import DueItem
 from app.records.retention.domain.kinds import DISPOSABLE_KINDS, Disposable
+from app.records.retention.domain.terms import DueItem
 from app.records.retention.queries import due
 from app.records.retention.services.unsent import delete_draft
 

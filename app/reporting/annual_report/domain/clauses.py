@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.text.swedish import format_day
 from app.reporting.annual_report.domain.states import KIND_DEFINITE_FORMS, KIND_LABELS
 

@@ -2,9 +2,9 @@
 
 from datetime import date
 
-from app.finance.statements.domain import HEADINGS, Column, Item, build_amounts_table, total_item
+from app.finance.statements.domain.tables import HEADINGS, Column, Item, build_amounts_table, total_item
 from app.funding.figures.domain.exhibits import Table
-from app.funding.ledger.domain import Ledger, Measure
+from app.funding.ledger.domain.entries import Ledger, Measure
 from app.kernel.text.swedish import format_day
 
 KEY = "commitments"

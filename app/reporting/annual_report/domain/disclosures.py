@@ -7,7 +7,8 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
-from app.finance.statements.domain import PaperKind, Statements, income_statement
+from app.finance.statements.domain import income_statement
+from app.finance.statements.domain.tables import PaperKind, Statements
 from app.kernel.text.swedish import join_words
 from app.reporting.annual_report.domain.figures import Figure, iter_figures
 

@@ -7,7 +7,8 @@ from enum import StrEnum
 from functools import cached_property
 from itertools import takewhile
 
-from app.finance.statements.domain import HEADINGS, FailedCheck, PaperKind, Statements, balance_sheet
+from app.finance.statements.domain import balance_sheet
+from app.finance.statements.domain.tables import HEADINGS, FailedCheck, PaperKind, Statements
 from app.funding.figures.domain import prose, secrecy
 from app.funding.figures.domain.exhibits import Caption, Chapter, Part, Picture, Table, iter_tables, iter_words
 from app.kernel.text import sensitive_content

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import Enum
 
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.text.swedish import format_day, join_words, pluralize
 from app.reporting.annual_report.domain.states import DocumentState
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
 
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.swedish import format_day

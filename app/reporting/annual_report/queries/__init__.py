@@ -19,7 +19,7 @@ from app.documents.files.models import FileVersion
 from app.documents.sealing import queries as sealing
 from app.documents.sealing.models import PdfExport
 from app.finance.books.domain.outcome import is_year_end
-from app.finance.statements.domain import Frozen, PaperKind
+from app.finance.statements.domain.tables import Frozen, PaperKind
 from app.funding.figures.domain import exhibits, snapshots
 from app.kernel.core import clock
 from app.kernel.core.actor import Role

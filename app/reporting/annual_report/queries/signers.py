@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import seats as seat_queries
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.meetings.minutes.domain.terms import Capacity

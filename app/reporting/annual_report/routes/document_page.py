@@ -12,7 +12,7 @@ from app.decisions.matters.routes import list_between_notes
 from app.decisions.matters.services import list_locked_adoptions
 from app.documents.files.domain import DOCX
 from app.documents.signed_papers.queries import describe_scans
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.finance.statements.queries import list_part_year_end_dates
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_word, render_workbook

@@ -10,7 +10,7 @@ from app.documents.sealing import services as sealing
 from app.documents.sealing.services.email_pdfs import can_convert
 from app.documents.signed_papers.services import compare_upload
 from app.finance.budget import queries as budget
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.services.contents_pages import measures_pages
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db, edit_conflicts

@@ -11,7 +11,8 @@ from sqlalchemy.orm import Session
 from app.association.register.domain.records import RecordDirection
 from app.association.register.services import records as register_records
 from app.documents.files.services import store, validate_upload
-from app.finance.statements.domain import MissingInput, PaperKind, Statements, checks, earlier_form, thousands
+from app.finance.statements.domain import checks, earlier_form, thousands
+from app.finance.statements.domain.tables import MissingInput, PaperKind, Statements
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import secrecy, snapshots
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables

@@ -14,7 +14,7 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import find_open_board_meeting, list_open_board_meetings
 from app.finance.budget.services import proposal as budget
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.domain import snapshots
 from app.funding.figures.services import store_as_word
 from app.kernel.core import clock

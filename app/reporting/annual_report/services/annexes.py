@@ -7,9 +7,10 @@ from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
 from app.finance.ledger.queries import list_accruals, read_ledger
-from app.finance.statements.domain import PaperKind, Statements, checks, operations, thousands
+from app.finance.statements.domain import checks, operations, thousands
+from app.finance.statements.domain.tables import PaperKind, Statements
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
-from app.funding.ledger.domain import Ledger
+from app.funding.ledger.domain.entries import Ledger
 from app.funding.ledger.queries import read_entries
 from app.reporting.annual_report.domain import initiatives
 from app.reporting.annual_report.domain.outline import ANNEX_LABELS, AnnexKind

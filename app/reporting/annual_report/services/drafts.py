@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.outgoing.services import check_typed_text
 from app.association.reminders.services import queue_reminder_email
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.finance.statements.queries import list_part_year_end_dates
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

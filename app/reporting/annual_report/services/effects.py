@@ -8,7 +8,7 @@ from app.association.organisation.queries.settings import get_charter
 from app.association.register.domain.matters import DecisionRecorded
 from app.association.reminders.services import queue_reminder_email
 from app.finance.budget.services import effects as budget_effects
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core.actor import Actor
 from app.reporting.annual_report import notifications, queries
 from app.reporting.annual_report.domain import clauses

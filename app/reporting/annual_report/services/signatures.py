@@ -15,7 +15,7 @@ from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
 from app.documents.signed_papers.queries import describe_confirmed_differences
 from app.documents.signed_papers.services import CheckedScan, accept_scan
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.services import store_final_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

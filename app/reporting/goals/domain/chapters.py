@@ -4,9 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from types import MappingProxyType
 
-from app.funding.figures.domain import Gender, display
+from app.funding.figures.domain import display
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Picture, Row, RowWeight, Table
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, GoalVerdict, JudgedGoal
+from app.funding.figures.domain.measures import Gender
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.text.swedish import pluralize
 from app.reporting.goals.domain import gender

@@ -5,8 +5,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.figures.domain import Gender, display
+from app.funding.figures.domain import display
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, Unit, build_count_cell
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day, join_words
 from app.reporting.goals.domain.goals import NO_READING, Reading

@@ -3,11 +3,18 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from app.funding.figures import domain
-from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Gender
 from app.funding.figures.domain.display import describe_hidden_groups, format_count, format_share
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table, build_count_cell
 from app.funding.figures.domain.goals import GoalResult
+from app.funding.figures.domain.measures import (
+    COMMON_WORDS,
+    GENDERS,
+    WORK_OR_STUDIES,
+    BreakdownChoice,
+    Common,
+    FigureCount,
+    Gender,
+)
 from app.funding.reports.domain.participant_counts import Count
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
 from app.reporting.goals.domain import goals
@@ -18,8 +25,8 @@ _ROWS = {
     "participants": "Deltagare under året",
     "new": "varav nya",
     "ended": "Avslutade",
-    **{reason.value: f"varav {label.lower()}" for reason, label in domain.COMMON_WORDS.items()},
-    **{reason.value: f"varav till {domain.COMMON_WORDS[reason].lower()}" for reason in domain.WORK_OR_STUDIES},
+    **{reason.value: f"varav {label.lower()}" for reason, label in COMMON_WORDS.items()},
+    **{reason.value: f"varav till {COMMON_WORDS[reason].lower()}" for reason in WORK_OR_STUDIES},
 }
 _SHARE_ROWS_BY_MEASURE = {"work": "to_work", "only_work": "work", "only_studies": "studies", "lasting": "lasting"}
 _INITIATIVE_COLUMNS = {
@@ -72,7 +79,7 @@ class Participants:
         """Build the tables of all participants by gender, and of participants per initiative."""
         genders = {
             gender: label
-            for gender, label in {**domain.GENDERS, Gender.ALL: "Totalt"}.items()
+            for gender, label in {**GENDERS, Gender.ALL: "Totalt"}.items()
             if gender is not Gender.NOT_STATED or self.published["participants", gender] != 0
         }
         # Even an empty row for a reason would reveal why a small group ended.
@@ -80,7 +87,7 @@ class Participants:
         total_rows = [
             Row(key, label, tuple(build_count_cell(self.published[key, gender]) for gender in genders))
             for key, label in _ROWS.items()
-            if key not in domain.COMMON_WORDS or (shows_reasons and self.published[key, Gender.ALL] != 0)
+            if key not in COMMON_WORDS or (shows_reasons and self.published[key, Gender.ALL] != 0)
         ]
         initiative_rows = [
             Row(str(key), names[key], tuple(build_count_cell(line[column]) for column in _INITIATIVE_COLUMNS))

@@ -20,7 +20,7 @@ from app.reporting.goals import queries, routes
 from app.reporting.goals.domain import DOCUMENT_LABELS, SEE_GOALS, GoalDocument
 from app.reporting.goals.models import GoalYear
 from app.reporting.indicators import queries as indicators
-from app.reporting.indicators.domain import Offer
+from app.reporting.indicators.domain.key_figures import Offer
 
 pages = Blueprint("social_documents", __name__)
 _DOCUMENT_SEGMENT = f"<any({', '.join(repr(document.value) for document in GoalDocument)}):name>"

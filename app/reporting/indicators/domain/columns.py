@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, chain, repeat
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.reporting.indicators.domain.entries import NATIONAL_QUESTIONS, Source
 
 YEAR = re.compile(r"\b20\d\d\b")

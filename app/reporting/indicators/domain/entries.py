@@ -5,10 +5,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.funding.figures.domain import Gender, display
+from app.funding.figures.domain import display
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.money import NBSP
-from app.reporting.indicators.domain import Question, Share
-from app.reporting.surveys.domain import AskedQuestion, catalogue
+from app.reporting.indicators.domain.key_figures import Question, Share
+from app.reporting.surveys.domain import catalogue
+from app.reporting.surveys.domain.survey import AskedQuestion
 
 GROUP_LABELS = {group.key: group.name for group in catalogue.GROUPS}
 GROUPS_WITH_GENDER = {group.key for group in catalogue.GROUPS if group.asks_gender}

@@ -6,12 +6,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.text import cleaning, skipped_content
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.spreadsheets import table_reader
 from app.kernel.text.swedish import join_words
-from app.reporting.indicators.domain import Question, columns, values
+from app.reporting.indicators.domain import columns, values
 from app.reporting.indicators.domain.columns import ANSWER_WORDS, YEAR, Column
 from app.reporting.indicators.domain.entries import (
     LABELS,
@@ -21,6 +21,7 @@ from app.reporting.indicators.domain.entries import (
     FigureEntry,
     Source,
 )
+from app.reporting.indicators.domain.key_figures import Question
 from app.reporting.indicators.domain.values import RowFigures
 
 MAX_ROWS = 500

@@ -6,14 +6,16 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from app.funding.figures.domain import GENDERS, Gender, exhibits
+from app.funding.figures.domain import exhibits
 from app.funding.figures.domain.display import HIDDEN, compute_percent, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit, build_per_cent_cell
+from app.funding.figures.domain.measures import GENDERS, Gender
 from app.kernel.core.money import NBSP
 from app.kernel.text.rich.notation import Block, shift_formats
 from app.kernel.text.rich.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words, pluralize
-from app.reporting.indicators.domain import KeyFigure, Question, Share, entries
+from app.reporting.indicators.domain import entries
+from app.reporting.indicators.domain.key_figures import KeyFigure, Question, Share
 from app.reporting.indicators.domain.results import Results, Trend, Turnout, compute_trend
 from app.reporting.indicators.domain.small_numbers import Margin, Origin
 from app.reporting.surveys.domain.catalogue import INDICATORS, SOURCE

@@ -7,10 +7,10 @@ from enum import StrEnum
 from fractions import Fraction
 from functools import cached_property
 
-from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import is_small, is_unanimous, reveals_persons
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.lazy import LazyMapping
-from app.reporting.indicators.domain import KeyFigure, Question, Share, entries
+from app.reporting.indicators.domain import entries
 from app.reporting.indicators.domain.entries import (
     GROUP_LABELS,
     NATIONAL_QUESTIONS,
@@ -18,6 +18,7 @@ from app.reporting.indicators.domain.entries import (
     RESPONSES_PREFIX,
     FigureEntry,
 )
+from app.reporting.indicators.domain.key_figures import KeyFigure, Question, Share
 from app.reporting.indicators.domain.small_numbers import (
     Margin,
     Origin,
@@ -25,8 +26,8 @@ from app.reporting.indicators.domain.small_numbers import (
     hide_unanimous,
     sum_margins,
 )
-from app.reporting.surveys.domain import AskedQuestion
 from app.reporting.surveys.domain.counts import Answered, Counted
+from app.reporting.surveys.domain.survey import AskedQuestion
 
 _MARGIN_POINTS = 2
 

@@ -15,7 +15,8 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_xlsx, flash_and_redirect, year_tabs
 from app.kernel.text.swedish import join_words
 from app.reporting.indicators import documents, queries, services
-from app.reporting.indicators.domain import EDIT_RESULTS, MIN_ANSWERS, SEE_RESULTS, YEARS, results
+from app.reporting.indicators.domain import results
+from app.reporting.indicators.domain.key_figures import EDIT_RESULTS, MIN_ANSWERS, SEE_RESULTS, YEARS
 from app.reporting.indicators.domain.report import SUMMARY, Report, build_workbook_tables, chapter_heading, chapter_key
 from app.reporting.indicators.forms import CommentForm
 

@@ -10,10 +10,11 @@ from app.kernel.database import db
 from app.kernel.http.authz import PUBLIC, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, year_tabs
 from app.reporting.indicators import queries, routes, services
-from app.reporting.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer, report
+from app.reporting.indicators.domain import report
+from app.reporting.indicators.domain.key_figures import DETAILS, EDIT_RESULTS, OVERVIEW, Offer
 from app.reporting.indicators.forms import PublicForm
 from app.reporting.surveys import queries as surveys
-from app.reporting.surveys.domain import SurveyState
+from app.reporting.surveys.domain.survey import SurveyState
 
 site = Blueprint("public_results", __name__, url_prefix="/resultat")
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from flask import Blueprint, request, url_for
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -17,7 +17,7 @@ from app.kernel.text.parsing import ParseError
 from app.kernel.text.spreadsheets import table_writer
 from app.kernel.text.swedish import pluralize
 from app.reporting.indicators import documents, queries, routes, services
-from app.reporting.indicators.domain import EDIT_RESULTS, entries, pasted_results
+from app.reporting.indicators.domain import entries, pasted_results
 from app.reporting.indicators.domain.entries import (
     GROUP_LABELS,
     LABELS,
@@ -26,6 +26,7 @@ from app.reporting.indicators.domain.entries import (
     FigureEntry,
     Source,
 )
+from app.reporting.indicators.domain.key_figures import EDIT_RESULTS
 from app.reporting.indicators.forms import COLUMNS, PasteForm, build_typed_form
 
 pages = Blueprint("indicator_figures", __name__, url_prefix="/indikatorer")

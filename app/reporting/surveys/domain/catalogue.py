@@ -5,7 +5,7 @@ Indicators and questions are those of ``SOURCE``; docs/reference/surveys.md has 
 
 from dataclasses import dataclass
 
-from app.reporting.surveys.domain import AskedQuestion, Group
+from app.reporting.surveys.domain.survey import AskedQuestion, Group
 
 SOURCE = "Indikatorer för finansiell samordning, Nationella Nätverket för Samordningsförbund (NNS)"
 NOT_QUOTED = (

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from itertools import zip_longest
 
-from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import is_small
-from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
+from app.funding.figures.domain.measures import Gender
+from app.reporting.surveys.domain.survey import AskedQuestion, Group, SurveyState
 
 SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number
 MAX_REMEMBERED_TICKETS = 300  # Per link: a few seconds' worth at peak, and usually all its forms.

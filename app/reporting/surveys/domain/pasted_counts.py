@@ -12,8 +12,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing, skipped_content
 from app.kernel.text.spreadsheets import table_reader
 from app.kernel.text.spreadsheets.table_reader import get_cell
-from app.reporting.surveys.domain import AskedQuestion
 from app.reporting.surveys.domain import counts as count_rules
+from app.reporting.surveys.domain.survey import AskedQuestion
 
 SHEETS_WORD = "Antal blanketter"
 _NUMBERED = re.compile(r"(?:fråga|f)? ?(\d+)\b[.:)]? ?(.*)")

@@ -4,9 +4,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from hashlib import sha256
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.funding.figures.domain.secrecy import mask_names
-from app.reporting.surveys.domain import AskedQuestion
+from app.reporting.surveys.domain.survey import AskedQuestion
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,8 +15,19 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import join_words
-from app.reporting.surveys import domain, forms, queries, services
-from app.reporting.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState
+from app.reporting.surveys import forms, queries, services
+from app.reporting.surveys.domain import error_messages
+from app.reporting.surveys.domain.survey import (
+    HAND_OUT,
+    HANDLE_SURVEYS,
+    SEE_SURVEYS,
+    STATE_TAGS,
+    SURVEY_MACHINE,
+    SurveyEvent,
+    SurveyState,
+    is_overdue,
+    list_steps,
+)
 from app.reporting.surveys.domain.wording import LANGUAGES, list_page_texts, list_question_texts
 from app.reporting.surveys.models import Survey
 from app.reporting.surveys.services import questionnaire
@@ -55,7 +66,7 @@ def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     if actor.may(HANDLE_SURVEYS):
         overdue = queries.list_overdue_surveys(session)
         return [Task(f"Stäng eller förläng enkäten {survey.title}", address(survey)) for survey in overdue]
-    own_links = queries.list_links_to_hand_out(session, actor.person_id) if actor.may(domain.HAND_OUT) else ()
+    own_links = queries.list_links_to_hand_out(session, actor.person_id) if actor.may(HAND_OUT) else ()
     return [
         Task(
             f"Dela ut enkäten och ange antalet tillfrågade: {link.label}",
@@ -64,7 +75,7 @@ def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             mine=True,
         )
         for link in own_links
-        if not domain.is_overdue(link.survey.last_day, today)
+        if not is_overdue(link.survey.last_day, today)
     ]
 
 
@@ -72,9 +83,7 @@ def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]
 @requires(SEE_SURVEYS)
 def index() -> ViewResponse:
     """List the surveys."""
-    return render_template(
-        "reporting/surveys/index.html", surveys=queries.list_surveys(db.session()), tags=domain.STATE_TAGS
-    )
+    return render_template("reporting/surveys/index.html", surveys=queries.list_surveys(db.session()), tags=STATE_TAGS)
 
 
 @pages.route("/ny", methods=GET_POST)
@@ -110,15 +119,15 @@ def survey(year: int, survey_id: int) -> ViewResponse:
     survey, session = get_survey_or_404(year, survey_id), db.session()
     facts, blocking_codes = services.compute_readiness(survey), []
     if survey.state is SurveyState.DRAFT:
-        blocking_codes = domain.SURVEY_MACHINE.blocking_reasons(survey.state, SurveyEvent.OPEN, facts)
+        blocking_codes = SURVEY_MACHINE.blocking_reasons(survey.state, SurveyEvent.OPEN, facts)
     linked_ids = {link.initiative_id for link in survey.invitations} - {None}
     running = queries.list_initiatives_with_participants(session, year) if linked_ids else []
     return render_template(
         "reporting/surveys/survey.html",
         survey=survey,
-        tags=domain.STATE_TAGS,
-        steps=domain.list_steps(survey.state),
-        stops=[domain.SENTENCES[code] for code in blocking_codes],
+        tags=STATE_TAGS,
+        steps=list_steps(survey.state),
+        stops=[error_messages.SENTENCES[code] for code in blocking_codes],
         overdue=facts.overdue,
         unreached=[group for key, group in survey.groups.items() if key in facts.with_questions - facts.with_links],
         unlinked=[initiative for initiative in running if initiative.id not in linked_ids],
@@ -146,7 +155,7 @@ def details(year: int, survey_id: int) -> ViewResponse:
 def step(year: int, survey_id: int, name: str) -> ViewResponse:
     """Ask for confirmation, then open, close, publish or unpublish a survey."""
     survey, (event, message) = (get_survey_or_404(year, survey_id), db.or_404(_STEPS.get(name)))
-    if event not in domain.SURVEY_MACHINE.allowed_events(survey.state):
+    if event not in SURVEY_MACHINE.allowed_events(survey.state):
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     form = VersionForm(version=survey.version_id)
     if form.is_stale():

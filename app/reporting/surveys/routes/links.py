@@ -12,7 +12,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import DOCX
 from app.documents.kinds.year import ENKAT
 from app.documents.word import marks
-from app.funding.figures.domain import GENDERS
+from app.funding.figures.domain.measures import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.kernel.core import clock, settings
 from app.kernel.core.actor import Actor
@@ -22,9 +22,16 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download, download_xlsx
 from app.kernel.text import json_notation
 from app.kernel.text.spreadsheets import table_writer
-from app.reporting.surveys import documents, domain, forms, queries, routes, services
-from app.reporting.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, wording
+from app.reporting.surveys import documents, forms, queries, routes, services
 from app.reporting.surveys.domain import counts as count_rules
+from app.reporting.surveys.domain import wording
+from app.reporting.surveys.domain.survey import (
+    HAND_OUT,
+    HANDLE_SURVEYS,
+    SurveyState,
+    filter_group_questions,
+    is_overdue,
+)
 from app.reporting.surveys.routes.respondent_pages import build_questionnaire_context
 from app.reporting.surveys.services import answers
 
@@ -92,7 +99,7 @@ def link(year: int, survey_id: int, link_id: int) -> ViewResponse:
         link=invitation,
         target=answer_url,
         picture=segno.make(answer_url, error="m").svg_data_uri(scale=10, light="#fff"),
-        overdue=domain.is_overdue(survey.last_day, clock.today()),
+        overdue=is_overdue(survey.last_day, clock.today()),
         sheets_in=count_rules.count_forms,
         public_label=_format_public_label(invitation, context["translate"]),
         **context,
@@ -152,7 +159,7 @@ def paper(year: int, survey_id: int, link_id: int) -> ViewResponse:
 def tally_sheet(year: int, survey_id: int, link_id: int) -> ViewResponse:
     """Download an empty Excel sheet for tallying paper forms."""
     invitation = _get_link_or_404(year, survey_id, link_id)
-    rows = documents.build_tally_rows(domain.filter_group_questions(invitation.group, invitation.survey.questions))
+    rows = documents.build_tally_rows(filter_group_questions(invitation.group, invitation.survey.questions))
     head = [invitation.label, *[""] * (max(map(len, rows)) - 1)]
     content = table_writer.to_xlsx("Sammanställningsmall", head, rows, made_on=clock.today())
     name = json_notation.unique_slugs([f"Sammanställningsmall {year} {invitation.label}"])[0]
@@ -169,7 +176,7 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> ViewR
     stored_bundle = None if number is None else db.or_404(bundles.get(number))
     form = forms.BundleForm.for_group(
         survey.groups[invitation.group],
-        domain.filter_group_questions(invitation.group, survey.questions),
+        filter_group_questions(invitation.group, survey.questions),
         stored_bundle.counts if stored_bundle else {},
         stored_bundle.version_id if stored_bundle else 0,
     )

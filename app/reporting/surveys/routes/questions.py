@@ -6,8 +6,16 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 from app.kernel.text.swedish import join_words
-from app.reporting.surveys import domain, forms, queries, routes
-from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState, catalogue, wording
+from app.reporting.surveys import forms, queries, routes
+from app.reporting.surveys.domain import catalogue, wording
+from app.reporting.surveys.domain.survey import (
+    HANDLE_SURVEYS,
+    SEE_SURVEYS,
+    AskedQuestion,
+    Group,
+    SurveyState,
+    filter_group_questions,
+)
 from app.reporting.surveys.routes import respondent_pages
 from app.reporting.surveys.services import questionnaire
 
@@ -16,12 +24,12 @@ _NEW = "ny"
 
 
 @routes.pages.get(_GROUP_PATH)
-@requires(domain.SEE_SURVEYS)
+@requires(SEE_SURVEYS)
 def group(year: int, survey_id: int, key: str) -> ViewResponse:
     """List a group's questions, and say which of them are the national ones."""
     survey = routes.get_survey_or_404(year, survey_id)
-    questions = domain.filter_group_questions(key, survey.questions)
-    national = domain.filter_group_questions(key, catalogue.QUESTIONS)
+    questions = filter_group_questions(key, survey.questions)
+    national = filter_group_questions(key, catalogue.QUESTIONS)
     asked_keys = {question.key for question in questions}
     return render_template(
         "reporting/surveys/group.html",
@@ -34,7 +42,7 @@ def group(year: int, survey_id: int, key: str) -> ViewResponse:
 
 
 @routes.pages.get(f"{_GROUP_PATH}/prova")
-@requires(domain.SEE_SURVEYS)
+@requires(SEE_SURVEYS)
 def preview(year: int, survey_id: int, key: str) -> ViewResponse:
     """Preview a group's survey form, without a way to submit it."""
     survey = routes.get_survey_or_404(year, survey_id)
@@ -46,7 +54,7 @@ def preview(year: int, survey_id: int, key: str) -> ViewResponse:
 
 
 @routes.pages.route(f"{_GROUP_PATH}/andra", methods=GET_POST)
-@requires(domain.HANDLE_SURVEYS)
+@requires(HANDLE_SURVEYS)
 def edit_group(year: int, survey_id: int, key: str) -> ViewResponse:
     """Add, change or remove a group."""
     survey = routes.get_survey_or_404(year, survey_id)
@@ -63,11 +71,11 @@ def edit_group(year: int, survey_id: int, key: str) -> ViewResponse:
 
 
 @routes.pages.post(f"{_GROUP_PATH}/ordning")
-@requires(domain.HANDLE_SURVEYS)
+@requires(HANDLE_SURVEYS)
 def order(year: int, survey_id: int, key: str) -> ViewResponse:
     """Move a question up or down, or save the order that the questions were dragged into."""
     survey = routes.get_survey_or_404(year, survey_id)
-    keys = [group_question.key for group_question in domain.filter_group_questions(key, survey.questions)]
+    keys = [group_question.key for group_question in filter_group_questions(key, survey.questions)]
     direction, _, moved_key = request.form.get("do", "").partition(":")
     if moved_key in keys:
         index = keys.index(moved_key)
@@ -80,13 +88,13 @@ def order(year: int, survey_id: int, key: str) -> ViewResponse:
 
 
 @routes.pages.route(f"{_GROUP_PATH}/fraga/<name>", methods=GET_POST)
-@requires(domain.HANDLE_SURVEYS)
+@requires(HANDLE_SURVEYS)
 def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
     """Add, edit or remove a question, or restore the national wording."""
     survey = routes.get_survey_or_404(year, survey_id)
     survey_group = db.or_404(survey.groups.get(key))
-    national = {quoted.key: quoted for quoted in domain.filter_group_questions(key, catalogue.QUESTIONS)}
-    existing = {own_question.key: own_question for own_question in domain.filter_group_questions(key, survey.questions)}
+    national = {quoted.key: quoted for quoted in filter_group_questions(key, catalogue.QUESTIONS)}
+    existing = {own_question.key: own_question for own_question in filter_group_questions(key, survey.questions)}
     blank = AskedQuestion("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     current = db.or_404((national | existing | {_NEW: blank}).get(name))
     is_fully_editable = survey.state is SurveyState.DRAFT or name not in existing or "text" in request.form
@@ -123,7 +131,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> ViewResponse:
 
 
 @routes.pages.route(f"{routes.SURVEY_PATH}/sprak", methods=GET_POST)
-@requires(domain.HANDLE_SURVEYS)
+@requires(HANDLE_SURVEYS)
 def language(year: int, survey_id: int) -> ViewResponse:
     """Choose a language, and translate what people read into it."""
     survey = routes.get_survey_or_404(year, survey_id)
@@ -134,7 +142,7 @@ def language(year: int, survey_id: int) -> ViewResponse:
     for heading, texts in {
         "Övriga texter": wording.list_page_texts(survey.intro),
         **{
-            survey_group.name: wording.list_question_texts(domain.filter_group_questions(key, survey.questions))
+            survey_group.name: wording.list_question_texts(filter_group_questions(key, survey.questions))
             for key, survey_group in survey.groups.items()
         },
     }.items():

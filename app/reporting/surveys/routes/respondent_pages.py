@@ -18,8 +18,9 @@ from app.kernel.database import audit_log, db
 from app.kernel.http import ui
 from app.kernel.http.authz import PUBLIC, anonymous_view, requires
 from app.kernel.http.web import ViewResponse, redirect_to
-from app.reporting.surveys import domain, queries
-from app.reporting.surveys.domain import Questionnaire, SurveyState, counts, wording
+from app.reporting.surveys import queries
+from app.reporting.surveys.domain import counts, wording
+from app.reporting.surveys.domain.survey import Questionnaire, SurveyState, is_overdue
 from app.reporting.surveys.models import Survey
 from app.reporting.surveys.services import answers
 
@@ -86,7 +87,7 @@ def _is_signed(code: str, ticket: str) -> bool:
 
 
 def _accepts_answers(link: queries.Link) -> bool:
-    return link.state is SurveyState.OPEN and not domain.is_overdue(link.last_day, clock.today())
+    return link.state is SurveyState.OPEN and not is_overdue(link.last_day, clock.today())
 
 
 def _render_page(name: str, link: queries.Link, **context: Any) -> str:

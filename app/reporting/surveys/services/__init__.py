@@ -14,8 +14,19 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, edit_conflicts
-from app.reporting.surveys import domain, queries
-from app.reporting.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counts
+from app.reporting.surveys import queries
+from app.reporting.surveys.domain import counts
+from app.reporting.surveys.domain.survey import (
+    HANDLE_SURVEYS,
+    SURVEY_MACHINE,
+    AskedQuestion,
+    Group,
+    Readiness,
+    SurveyEvent,
+    SurveyState,
+    filter_group_questions,
+    is_overdue,
+)
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 record_audit = audit_log.Recorder("survey")
@@ -130,7 +141,7 @@ def create_invitation(
         DomainError: ``survey.group_unasked``, ``.link_twice``, ``.published``.
     """
     lock_editable_survey(session, survey)
-    if not domain.filter_group_questions(group, survey.questions):
+    if not filter_group_questions(group, survey.questions):
         raise DomainError("survey.group_unasked", field="group")
     require_no_personal_numbers(name=name)
     if initiative_id:
@@ -155,7 +166,7 @@ def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -
 
 def _initialize_counts(link: SurveyInvitation) -> None:
     """Store all counts as zeros before anybody answers (rule ANON)."""
-    questions = domain.filter_group_questions(link.group, link.survey.questions)
+    questions = filter_group_questions(link.group, link.survey.questions)
     link.counts = counts.build_zero_counts(link.survey.groups[link.group], questions)
 
 
@@ -178,7 +189,7 @@ def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: 
         DomainError: ``survey.published``; ``survey.over_ceiling`` on ``asked``.
     """
     lock_editable_survey(session, link.survey)
-    if actor.may(domain.HANDLE_SURVEYS):
+    if actor.may(HANDLE_SURVEYS):
         link.asked_by_office = asked
     elif asked and asked > link.max_web_answers:
         raise DomainError("survey.over_ceiling", field="asked", most=link.max_web_answers)
@@ -188,12 +199,12 @@ def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: 
         record_audit(session, actor, link.survey, "asked", message, before=previous)
 
 
-def compute_readiness(survey: Survey) -> domain.Readiness:
+def compute_readiness(survey: Survey) -> Readiness:
     """Return what decides whether the survey can be opened."""
-    return domain.Readiness(
+    return Readiness(
         with_questions=frozenset(question.group for question in survey.question_rows),
         with_links=frozenset(link.group for link in survey.invitations),
-        overdue=domain.is_overdue(survey.last_day, clock.today()),
+        overdue=is_overdue(survey.last_day, clock.today()),
     )
 
 
@@ -201,7 +212,7 @@ def transition_survey(session: Session, *, actor: Actor, survey: Survey, event: 
     """Change a survey's state, zero its counts on opening, clear ticket marks (ANON)."""
     queries.lock_survey_row(session, survey)
     message = f"{_EVENT_VERBS[event]} enkäten {survey.title}"
-    audit_log.Transitioner(domain.SURVEY_MACHINE)(session, actor, survey, event, message, compute_readiness(survey))
+    audit_log.Transitioner(SURVEY_MACHINE)(session, actor, survey, event, message, compute_readiness(survey))
     if event is SurveyEvent.OPEN:
         for link in survey.invitations:
             _initialize_counts(link)

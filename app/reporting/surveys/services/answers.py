@@ -8,16 +8,15 @@ from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.funding.figures.domain import GENDERS, Gender
 from app.funding.figures.domain.display import is_small
+from app.funding.figures.domain.measures import GENDERS, Gender
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db, edit_conflicts
-from app.reporting.surveys import domain
-from app.reporting.surveys.domain import SurveyState
 from app.reporting.surveys.domain import counts as count_rules
 from app.reporting.surveys.domain.counts import SHEETS, Counts
+from app.reporting.surveys.domain.survey import SurveyState, filter_group_questions
 from app.reporting.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.reporting.surveys.services import lock_editable_survey, record_audit
 
@@ -78,7 +77,7 @@ def _validate_bundle_counts(link: SurveyInvitation, counts: Counts) -> int:
     """Validate a bundle's entered counts, and return the number of forms."""
     if link.survey.state is SurveyState.DRAFT:
         raise DomainError("survey.not_opened")
-    if count_rules.find_invalid_rows(counts, domain.filter_group_questions(link.group, link.survey.questions)):
+    if count_rules.find_invalid_rows(counts, filter_group_questions(link.group, link.survey.questions)):
         raise DomainError("survey.counts")
     if not (form_count := count_rules.count_forms(counts)):
         raise DomainError("survey.no_sheets")

@@ -11,8 +11,8 @@ from app.funding.payments.domain.requests import require_no_personal_numbers
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, edit_conflicts
-from app.reporting.surveys import domain
-from app.reporting.surveys.domain import AskedQuestion, Group, catalogue
+from app.reporting.surveys.domain import catalogue
+from app.reporting.surveys.domain.survey import AskedQuestion, Group, filter_group_questions, require_valid_question
 from app.reporting.surveys.domain.wording import Language, translation_field_name
 from app.reporting.surveys.models import Survey, SurveyQuestion
 from app.reporting.surveys.services import (
@@ -59,7 +59,7 @@ def remove_group(session: Session, *, actor: Actor, survey: Survey, key: str) ->
     """Remove a group with its questions and links; raises ``survey.not_draft``."""
     lock_editable_survey(session, survey, draft=True)
     name = db.or_404(survey.groups.get(key)).name
-    removed_questions = [("Fråga", question.text) for question in domain.filter_group_questions(key, survey.questions)]
+    removed_questions = [("Fråga", question.text) for question in filter_group_questions(key, survey.questions)]
     survey.group_list = [group_fields for group_fields in survey.group_list if group_fields["key"] != key]
     _set_questions(survey, [row for row in survey.question_rows if row.group != key])
     record_audit(session, actor, survey, "group_removed", f"tog bort gruppen {name}", replaced=removed_questions)
@@ -88,11 +88,11 @@ def save_question(session: Session, *, actor: Actor, survey: Survey, question: A
         lock_editable_survey(session, survey, draft=True)
     group = db.or_404(survey.groups.get(question.group))
     question = replace(question, key=question.key or _generate_custom_key())
-    domain.require_valid_question(question, survey.questions)
+    require_valid_question(question, survey.questions)
     require_no_personal_numbers(text=question.text, help=question.help, answers="; ".join(question.answers))
     row = next((candidate for candidate in survey.question_rows if candidate.key == question.key), None)
     if row is None:
-        if not domain.filter_group_questions(group.key, survey.questions):
+        if not filter_group_questions(group.key, survey.questions):
             add_link(survey, group.key, None, "")
         _set_questions(survey, [*survey.question_rows, SurveyQuestion(**asdict(question))])
         record_audit(session, actor, survey, "question_added", f"lade till frågan ”{question.text}”")

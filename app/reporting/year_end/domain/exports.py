@@ -17,8 +17,8 @@ from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain.outlook import Outlook
 from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, Table
-from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import ADMINISTRATION
+from app.funding.ledger.domain.entries import Measure
 from app.kernel.core.actor import is_office, permission
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import join_words

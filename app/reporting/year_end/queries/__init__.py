@@ -13,7 +13,7 @@ from app.finance.books import queries as books
 from app.finance.books.models import Book
 from app.finance.budget import queries as budget
 from app.finance.budget.models import Budget, BudgetYear, Consultation, ContributionYear
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -26,7 +26,7 @@ from app.meetings.calendar.models import DutyDone
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.year_end.domain import DocumentStatus, Facts, duty_year
+from app.reporting.year_end.domain.year_steps import DocumentStatus, Facts, duty_year
 
 _MAX_EVENTS = 100
 

@@ -22,8 +22,8 @@ from app.funding.applications.models import Application
 from app.funding.initiatives.domain import InitiativeState, OwnAnswers
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import map_first_answers
-from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.queries import results
 from app.funding.reports.queries.schedules import list_schedules

@@ -13,7 +13,8 @@ from app.finance.budget import queries as budget
 from app.finance.budget.domain.plan import STATE_TAGS
 from app.finance.budget.queries import require_budget_year
 from app.finance.statements import queries as statements
-from app.finance.statements.domain import PaperKind, Statements, checks
+from app.finance.statements.domain import checks
+from app.finance.statements.domain.tables import PaperKind, Statements
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
 from app.kernel.core.panels import PanelLink
@@ -25,8 +26,26 @@ from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import NOT_OURS
 from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.domain import clauses, progress, states
-from app.reporting.year_end import domain, queries
-from app.reporting.year_end.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, MissingItem, Stage
+from app.reporting.year_end import queries
+from app.reporting.year_end.domain.year_steps import (
+    AUDIT_YEAR,
+    DOCUMENT_BY_STAGE,
+    DUTY_BY_STAGE,
+    HANDLE_YEAR,
+    SEE_YEAR,
+    WAIVABLE_LABELS,
+    Facts,
+    MissingItem,
+    Stage,
+    build_steps,
+    can_be_waived,
+    choose_year_tag,
+    duty_year,
+    find_current_step,
+    find_most_urgent_year,
+    list_missing_items,
+    list_waived_stages,
+)
 from app.reporting.year_end.queries import Year
 
 if TYPE_CHECKING:
@@ -55,7 +74,7 @@ def document_link(document: YearDocument) -> PanelLink:
 
 
 pages = Blueprint("year", __name__, url_prefix="/aret")
-_WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_BY_STAGE)}):stage>"
+_WAIVER = f"/<int:year>/galler-inte/<any({', '.join(DUTY_BY_STAGE)}):stage>"
 
 
 @pages.get("")
@@ -64,7 +83,7 @@ def index() -> ViewResponse:
     """Redirect to the year with the most urgent step."""
     today = clock.today()
     nearby_years = [queries.load_year(db.session(), today.year + offset).facts for offset in (-1, 0, 1)]
-    return redirect_to("year.show", year=domain.find_most_urgent_year(nearby_years, today))
+    return redirect_to("year.show", year=find_most_urgent_year(nearby_years, today))
 
 
 @pages.get("/<int:year>")
@@ -77,8 +96,8 @@ def show(year: int) -> ViewResponse:
     booked = locked or year_status.facts.booked_to is not None
     closing = statements.build_closing_statements(session, year, overview=False) if booked else None
     facts = replace(year_status.facts, disagrees=closing is not None and closing.disagrees)
-    year_steps = domain.build_steps(facts)
-    current_step = domain.find_current_step(year_steps)
+    year_steps = build_steps(facts)
+    current_step = find_current_step(year_steps)
     step_items = [*_list_step_missing_items(year_status, facts, current_step.stage)] if current_step else []
     is_early = current_step is not None and current_step.opens_on > facts.today
     side_items = [*_list_side_warnings(year_status, closing, current_step.stage if current_step else None)]
@@ -92,14 +111,14 @@ def show(year: int) -> ViewResponse:
         steps=year_steps,
         now=current_step,
         early=is_early,
-        tag=domain.choose_year_tag(year_steps, facts.today),
+        tag=choose_year_tag(year_steps, facts.today),
         first=step_items[0] if step_items and may_handle else None,
         meanwhile=meanwhile if may_handle else None,
         missing=missing if may_handle else [replace(missing_item, href="") for missing_item in missing],
         parts=group_year_links(year_status, closing),
         other_pages=_list_pages_of_all_years(),
-        waivable=current_step is not None and domain.can_be_waived(facts, current_step.stage),
-        waived={stage: domain.WAIVABLE_LABELS[stage] for stage in domain.list_waived_stages(facts) if may_handle},
+        waivable=current_step is not None and can_be_waived(facts, current_step.stage),
+        waived={stage: WAIVABLE_LABELS[stage] for stage in list_waived_stages(facts) if may_handle},
         entries=queries.list_audit_entries(session, year) if require_actor().may(AUDIT_YEAR) else None,
     )
 
@@ -115,16 +134,14 @@ def _list_step_missing_items(year_status: Year, facts: Facts, stage: Stage) -> I
         text = f"En fil för {facts.year} är inläst, men den används inte ännu."
         yield MissingItem(text, pending_book.place, "Slutför bokföringen")
     yield from (
-        missing
-        for missing in domain.list_missing_items(facts, stage)
-        if not (pending_book and missing.href == "/bokforing")
+        missing for missing in list_missing_items(facts, stage) if not (pending_book and missing.href == "/bokforing")
     )
     yield from _list_document_next_step(year_status, stage)
 
 
 def _list_document_next_step(year_status: Year, stage: Stage) -> Iterator[MissingItem]:
     """Yield the next action on the document that completes a stage, if it has been started."""
-    kind = domain.DOCUMENT_BY_STAGE.get(stage)
+    kind = DOCUMENT_BY_STAGE.get(stage)
     document = year_status.documents.get(kind) if kind else None
     if document is None:
         return
@@ -150,7 +167,7 @@ def _list_side_warnings(year_status: Year, closing: Statements | None, stage: St
         for remark in closing.faults if planning_left else closing.remarks:
             yield MissingItem(remark.text, remark.href or f"/aret/{facts.year}/bokslut", kind="warning")
     for document_stage in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
-        kind = domain.DOCUMENT_BY_STAGE[document_stage]
+        kind = DOCUMENT_BY_STAGE[document_stage]
         decided = facts.reached(kind, states.DocumentState.ADOPTED)
         if decided or (kind is PaperKind.PLAN and facts.budget_adopted_on):
             for missing in _list_document_next_step(year_status, document_stage):
@@ -166,14 +183,14 @@ def _list_side_warnings(year_status: Year, closing: Statements | None, stage: St
 @requires(HANDLE_YEAR)
 def waive(year: int, stage: str) -> ViewResponse:
     """Record that a step does not apply to the association that year."""
-    kind = domain.DUTY_BY_STAGE[Stage(stage)]
+    kind = DUTY_BY_STAGE[Stage(stage)]
     with db.transaction() as session:
         facts = queries.load_year(session, require_budget_year(year)).facts
-        if allowed := domain.can_be_waived(facts, Stage(stage)):
+        if allowed := can_be_waived(facts, Stage(stage)):
             calendar.mark_duty(
                 session,
                 actor=require_actor(),
-                year=domain.duty_year(year, kind),
+                year=duty_year(year, kind),
                 kind=kind,
                 done_on=facts.today,
                 reference=NOT_OURS,
@@ -188,11 +205,11 @@ def waive(year: int, stage: str) -> ViewResponse:
 @requires(HANDLE_YEAR)
 def unwaive(year: int, stage: str) -> ViewResponse:
     """Undo that a step was marked as not applying; a step that is really done stays."""
-    kind = domain.DUTY_BY_STAGE[Stage(stage)]
+    kind = DUTY_BY_STAGE[Stage(stage)]
     with db.transaction() as session:
         if queries.load_year(session, require_budget_year(year)).facts.duties[kind].reference != NOT_OURS:
             return redirect_to("year.show", year=year)
-        calendar.unmark_duty(session, actor=require_actor(), year=domain.duty_year(year, kind), kind=kind)
+        calendar.unmark_duty(session, actor=require_actor(), year=duty_year(year, kind), kind=kind)
     return flash_and_redirect("Markeringen är ångrad.", "year.show", year=year)
 
 

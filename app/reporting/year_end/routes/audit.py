@@ -11,9 +11,9 @@ from app.finance.books import queries as books
 from app.finance.books.domain import book_tables
 from app.finance.budget.queries import require_budget_year
 from app.finance.statements import queries as statements
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.services import render_workbook
-from app.funding.ledger.domain import Ledger, Measure
+from app.funding.ledger.domain.entries import Ledger, Measure
 from app.funding.ledger.queries import read_entries
 from app.funding.payments.queries import list_paid_in_or_for_year
 from app.funding.payments.queries.citations import map_citations
@@ -27,7 +27,8 @@ from app.meetings.calendar.queries import list_own_duties
 from app.meetings.minutes.domain.terms import ATTESTED
 from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.domain.states import DocumentState
-from app.reporting.year_end import domain, queries, routes
+from app.reporting.year_end import queries, routes
+from app.reporting.year_end.domain.year_steps import AUDIT_YEAR
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
 _PAID_MEASURES = (Measure.PAID_IN_YEAR, Measure.PAID_FOR_YEAR)
@@ -43,7 +44,7 @@ def _list_minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, st
 
 
 @pages.get("")
-@requires(domain.AUDIT_YEAR)
+@requires(AUDIT_YEAR)
 def show(year: int) -> ViewResponse:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
@@ -81,7 +82,7 @@ def show(year: int) -> ViewResponse:
 
 
 @pages.get("/saldon.xlsx")
-@requires(domain.AUDIT_YEAR)
+@requires(AUDIT_YEAR)
 def workbook(year: int) -> ViewResponse:
     """Download the year's account balances as an Excel file."""
     booked = books.find_outcome(db.session(), require_budget_year(year))

@@ -19,8 +19,8 @@ from app.records.erasure import services as erasure
 from app.records.erasure.domain.grounds import Ground, GroundKind
 from app.records.erasure.domain.passages import Passage
 from app.records.erasure.queries.hits import find_passage
-from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import Disposable
+from app.records.retention.domain.terms import Term
 from app.records.retention.queries.due import list_due_items
 from app.records.web_register.queries import list_rows
 from app.site.search import wiring as search

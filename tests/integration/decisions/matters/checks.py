@@ -15,7 +15,7 @@ from app.documents.files import services as files
 from app.funding.agreements import queries as agreements
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.applications.domain.states import ApplicationState
-from app.funding.ledger.domain import Ledger, Measure, Stage
+from app.funding.ledger.domain.entries import Ledger, Measure, Stage
 from app.funding.ledger.queries import read_entries, read_grants, sum_granted_here
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.requests import RequestState

@@ -14,7 +14,7 @@ from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.finance.budget.queries import find_budget_year
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.applications.domain.states import ApplicationOutcome, ApplicationState, Stance
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.preparation.services.opinions import rounds
 from app.funding.rulings.services import frame, letters

@@ -9,7 +9,7 @@ from app.decisions.matters.services.audit import list_findings
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.services import outside, proposal
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.services import put_case_on_agenda

@@ -15,7 +15,7 @@ from app.decisions.matters.services.signed_paragraphs import check_correction
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.services import outside
 from app.funding.applications.domain.states import DecisionKind
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.rulings.queries import frame as frames
 from app.kernel.core.errors import DomainError, format_error

@@ -15,7 +15,7 @@ from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.initiatives.services import import_initiative
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.rulings.services import letters
 from app.kernel.core import clock

@@ -19,8 +19,8 @@ from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.ledger.queries import read_ledger
 from app.finance.statements import queries as statements
-from app.finance.statements.domain import PaperKind
-from app.funding.ledger.domain import Measure
+from app.finance.statements.domain.tables import PaperKind
+from app.funding.ledger.domain.entries import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjustments
 from app.kernel.core.actor import Role

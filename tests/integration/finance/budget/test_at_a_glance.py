@@ -10,8 +10,8 @@ from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
 from app.documents.files.queries import get_file_version
 from app.finance.books.models import TypedYear
-from app.finance.statements.domain import Frozen, PaperKind
 from app.finance.statements.domain.checks import check_frozen_is_current
+from app.finance.statements.domain.tables import Frozen, PaperKind
 from app.finance.statements.queries import build_money_statements
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument
 from app.funding.figures.services import build_word_data

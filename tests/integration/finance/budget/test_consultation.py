@@ -12,7 +12,7 @@ from app.association.outgoing.queries import find_case_id_of_sent
 from app.finance.budget import queries
 from app.finance.budget.domain import SENTENCES
 from app.finance.budget.services import consultation
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Annex

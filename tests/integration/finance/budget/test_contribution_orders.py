@@ -9,8 +9,8 @@ from app.finance.budget import queries
 from app.finance.budget.domain.contribution_shares import Request
 from app.finance.budget.services import contributions
 from app.kernel.core import clock as klubba_clock
-from app.records.retention.domain import Term
 from app.records.retention.domain.kinds import Disposable
+from app.records.retention.domain.terms import Term
 from app.records.retention.queries import due
 from tests.support.effects import refused
 

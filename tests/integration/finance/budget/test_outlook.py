@@ -12,9 +12,9 @@ from app.finance.books import services as bookkeeping
 from app.finance.books.domain.states import AccountChart
 from app.finance.budget import queries
 from app.finance.ledger.queries import read_follow_up, read_ledger
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.finance.statements.queries import build_closing_statements, build_statements
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjustments
 from app.funding.reports.services import accept_report

@@ -11,7 +11,7 @@ from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.queries.in_force import check_change_allowed, find_in_force
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.queries import list_all_initiatives
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import build_initiative_activity, read_initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.queries.citations import map_citations

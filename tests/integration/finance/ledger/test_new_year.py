@@ -15,8 +15,8 @@ from app.finance.budget.services import outside
 from app.finance.ledger import cli
 from app.finance.ledger.queries import list_accruals, read_ledger
 from app.finance.statements import queries as statements
-from app.finance.statements.domain import PaperKind
-from app.funding.ledger.domain import Measure
+from app.finance.statements.domain.tables import PaperKind
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.account import Key

@@ -6,8 +6,8 @@ import pytest
 
 from app.finance.ledger.domain.year_end import Comparison, build_accruals_table
 from app.finance.ledger.queries import list_accruals
-from app.finance.statements.domain import PaperKind
-from app.funding.ledger.domain import Ledger, Stage
+from app.finance.statements.domain.tables import PaperKind
+from app.funding.ledger.domain.entries import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
 from app.funding.payments import queries as payments
 from app.funding.payments.models import ClaimYear, RepaymentClaim

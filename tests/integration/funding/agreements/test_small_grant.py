@@ -8,7 +8,7 @@ import pytest
 from app.devtools.seed_files import one_page_pdf
 from app.funding.agreements.queries import find_agreement
 from app.funding.initiatives.queries import find_initiative_for_application
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_initiative
 from app.funding.payments.queries import get_account, list_requests
 from tests.factories import board

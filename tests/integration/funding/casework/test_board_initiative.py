@@ -22,7 +22,7 @@ from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries.doubts import list_doubts
 from app.funding.casework.queries.after_decision import list_awaiting_agreement, list_awaiting_letter
 from app.funding.initiatives.queries import find_initiative_for_application
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments.queries import load_payee
 from app.funding.rulings.queries import find_sent_letter

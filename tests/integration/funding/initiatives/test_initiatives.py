@@ -22,7 +22,7 @@ from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_initiative, sum_granted
 from app.kernel.core.actor import Role
 from app.kernel.core.clock import now

@@ -20,14 +20,15 @@ from app.finance.budget.domain.pasted_budget import map_items_by_name
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import outside, proposal
 from app.finance.ledger.queries import read_ledger
-from app.finance.statements.domain import Column, Frozen, Item, PaperKind, build_amounts_table, checks, total_item
+from app.finance.statements.domain import checks
+from app.finance.statements.domain.tables import Column, Frozen, Item, PaperKind, build_amounts_table, total_item
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.prose import check_prose
 from app.funding.initiatives import queries
 from app.funding.initiatives.domain import NO_DAY
 from app.funding.initiatives.queries import names as name_queries
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.notifications import list_awaited
 from app.funding.reports.services import extend_deadline

@@ -10,7 +10,7 @@ from app.finance.ledger.queries import list_accruals
 from app.finance.statements.domain.operations import build_initiative_amounts_table
 from app.funding.agreements.queries import in_force
 from app.funding.initiatives.queries.grants import list_planned_payments
-from app.funding.ledger.domain import Ledger, Measure
+from app.funding.ledger.domain.entries import Ledger, Measure
 from app.funding.ledger.queries import read_entries
 from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.queries import check_request, list_payments, load_payee

@@ -7,7 +7,7 @@ import pytest
 from app.association.register.services.cases import open_case
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives.services import import_initiative
-from app.funding.ledger.domain import Ledger, Measure, Stage
+from app.funding.ledger.domain.entries import Ledger, Measure, Stage
 from app.funding.ledger.queries import read_entries
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key

@@ -12,7 +12,7 @@ from app.association.register import queries as register
 from app.association.reminders.services import send_due_reminders
 from app.finance.activities.queries import read_activities
 from app.finance.activities.services import store_activity
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.finance.statements.queries import build_statements
 from app.funding.agreements.queries import find_agreement
 from app.funding.applications import notifications

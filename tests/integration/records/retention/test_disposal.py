@@ -30,8 +30,8 @@ from app.records.record_requests import services as requests
 from app.records.record_requests.domain import Answer, Delivery, Outcome
 from app.records.record_requests.services.answers import answer_request
 from app.records.retention import queries, services
-from app.records.retention.domain import Term, describe_plan_line
 from app.records.retention.domain.kinds import KINDS, Disposable
+from app.records.retention.domain.terms import Term, describe_plan_line
 from app.records.retention.queries import due
 from app.records.retention.services import disposal
 from tests.factories import economy, meetings

@@ -13,7 +13,7 @@ from app.finance.books.domain.lines import STATE
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries

@@ -9,7 +9,7 @@ from PIL import Image
 
 from app.association.register.domain.records import Confidentiality
 from app.association.register.services import marks as register_marks
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell
 from app.kernel.core.actor import Role

@@ -2,9 +2,9 @@
 
 from datetime import date
 
-from app.finance.statements.domain import PaperKind
-from app.funding.ledger.domain import Entry, Ledger, Stage
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.ledger.domain.activities import UNALLOCATED
+from app.funding.ledger.domain.entries import Entry, Ledger, Stage
 from app.kernel.database import audit_log
 from app.reporting.annual_report.domain import commitments
 from app.reporting.annual_report.domain.states import DocumentState

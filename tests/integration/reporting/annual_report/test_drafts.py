@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from docx import Document
 
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.kernel.database import audit_log
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.domain.states import DocumentState

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from app.devtools.demo.reporting import invented
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, iter_tables

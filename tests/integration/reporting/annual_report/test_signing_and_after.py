@@ -12,7 +12,7 @@ from app.association.organisation.services.association import change_settings
 from app.association.register import queries as register
 from app.decisions.matters.services import find_matter
 from app.documents.sealing import services as sealing
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
 from app.records.archive import services as exporting

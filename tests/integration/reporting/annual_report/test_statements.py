@@ -7,7 +7,8 @@ from app.finance.books import services as books
 from app.finance.books.domain.outcome import LinePlacement
 from app.finance.books.domain.states import AccountChart
 from app.finance.statements import queries as statements
-from app.finance.statements.domain import PaperKind, checks
+from app.finance.statements.domain import checks
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.figures.domain.exhibits import iter_tables
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.services import adoption, drafts

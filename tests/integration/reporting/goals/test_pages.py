@@ -15,7 +15,7 @@ from app.finance.books.domain.states import AccountChart
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import outside
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.reports import services as reporting
 from app.funding.reports.queries import schedules

@@ -6,7 +6,7 @@ from datetime import date
 from app.finance.budget.domain.contribution_shares import Basis, list_members_needing_key
 from app.finance.budget.queries import list_members
 from app.finance.budget.services import contributions
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.finance.statements.queries import build_statements
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core import clock

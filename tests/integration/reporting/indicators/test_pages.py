@@ -17,11 +17,11 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.reporting.indicators import documents, queries, services
-from app.reporting.indicators.domain import COMMENTS, DETAILS, OVERVIEW
 from app.reporting.indicators.domain.entries import FigureEntry, Source
+from app.reporting.indicators.domain.key_figures import COMMENTS, DETAILS, OVERVIEW
 from app.reporting.surveys import queries as survey_queries
 from app.reporting.surveys import services as surveys
-from app.reporting.surveys.domain import SurveyEvent
+from app.reporting.surveys.domain.survey import SurveyEvent
 from tests.factories.indicators import closed_survey
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import create_initiative, send_report

@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 from sqlalchemy import MetaData, select
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.actor import Role
 from app.kernel.database import engines
 from app.reporting.surveys import queries, services

@@ -12,7 +12,8 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.reporting.surveys import queries, services
-from app.reporting.surveys.domain import SurveyEvent, catalogue
+from app.reporting.surveys.domain import catalogue
+from app.reporting.surveys.domain.survey import SurveyEvent
 from app.reporting.surveys.services import answers as answer_services
 from app.reporting.surveys.services import questionnaire
 from tests.factories import surveys

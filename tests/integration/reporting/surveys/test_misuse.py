@@ -2,12 +2,12 @@
 
 import pytest
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.reporting.indicators import queries as indicators
-from app.reporting.indicators.domain import Share
+from app.reporting.indicators.domain.key_figures import Share
 from app.reporting.surveys import queries, services
 from app.reporting.surveys.services import answers
 from tests.factories import surveys

@@ -7,12 +7,12 @@ import pytest
 from openpyxl import load_workbook
 
 from app.association.organisation.models import Setting
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.reporting.surveys import queries, services
-from app.reporting.surveys.domain import SurveyEvent
+from app.reporting.surveys.domain.survey import SurveyEvent
 from app.reporting.surveys.services import answers
 from tests.factories import surveys
 from tests.factories.surveys import FIRST, YES_OR_NO, build_link_path

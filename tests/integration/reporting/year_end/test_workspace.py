@@ -12,7 +12,7 @@ from app.finance.books import services as books
 from app.finance.books.domain.states import AccountChart, BookState
 from app.finance.budget import services
 from app.finance.statements import queries as statements
-from app.finance.statements.domain import EXHIBITS, PaperKind
+from app.finance.statements.domain.tables import EXHIBITS, PaperKind
 from app.funding.payments.models import Payment
 from app.kernel.core.actor import Role
 from app.meetings.calendar import queries as calendar

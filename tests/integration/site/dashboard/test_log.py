@@ -8,7 +8,7 @@ from openpyxl import load_workbook
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import association as association_services
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
 from app.meetings.agenda.services.items import agenda

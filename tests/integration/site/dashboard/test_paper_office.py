@@ -11,7 +11,7 @@ from app.association.reminders import services as reminders
 from app.funding.applications.domain.states import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.initiatives.queries import find_initiative_for_application
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
 from app.funding.payments.queries import list_requests
 from app.meetings.agenda.domain.meeting.states import MeetingState

@@ -34,7 +34,7 @@ from app.records.web_register import queries as web_register
 from app.reporting.goals import services as goals
 from app.reporting.indicators import services as indicators
 from app.reporting.surveys import services as surveys
-from app.reporting.surveys.domain import SurveyState
+from app.reporting.surveys.domain.survey import SurveyState
 from app.reporting.surveys.services import questionnaire
 from tests.factories import reports, year_documents
 from tests.factories.surveys import build_link_path, create_draft_survey

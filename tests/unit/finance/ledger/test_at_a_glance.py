@@ -10,8 +10,8 @@ from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain.history import build_history_chart
 from app.finance.ledger.domain.pace import Pace, count_elapsed
 from app.finance.ledger.domain.year_summary import Standing
-from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
+from app.funding.ledger.domain.entries import Stage
 from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
 from tests.unit.finance.ledger.test_outlook import AUTUMN, LINES, STEPS, YEAR_END, build_entries, outlook
 

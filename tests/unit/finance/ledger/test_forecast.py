@@ -10,8 +10,8 @@ from app.finance.books.domain.lines import INDIVIDUAL, STRUCTURAL, StatementSect
 from app.finance.books.domain.outcome import BookMapping, LinePlacement
 from app.finance.budget.domain.plan import BudgetItem
 from app.funding.applications.domain.states import InitiativeDirection
-from app.funding.ledger.domain import Entry, Measure, Stage
 from app.funding.ledger.domain.activities import EarlyEnd, build_project_activity
+from app.funding.ledger.domain.entries import Entry, Measure, Stage
 from tests.unit.finance.ledger.test_outlook import AUTUMN, LINES, PLAN, STEPS, YEAR_END, build_entries, outlook
 
 

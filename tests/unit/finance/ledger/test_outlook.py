@@ -9,8 +9,8 @@ from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Statem
 from app.finance.books.domain.outcome import find_purpose
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain.outlook import OutlookColumn, build_outlook, describe_forecast_accuracy
-from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
+from app.funding.ledger.domain.entries import Entry, Ledger, Measure, Stage
 
 LINES = all_lines([build_member_line(4, "Älvby kommun")])
 STEPS = BudgetItem.of(build_funded_activity("Stegen", initiative_id=7))

@@ -8,8 +8,8 @@ import pytest
 
 from app.finance.ledger.domain.year_end import Comparison, list_accruals, reconcile
 from app.funding.applications.domain.states import InitiativeDirection
-from app.funding.ledger.domain import Ending, Entry, Ledger, Stage
 from app.funding.ledger.domain.activities import build_funded_activity
+from app.funding.ledger.domain.entries import Ending, Entry, Ledger, Stage
 from app.funding.ledger.domain.year_cost import compute_year_cost
 from tests.factories.statements import build_initiative_post, build_outcome, replace_nbsp
 

@@ -2,7 +2,8 @@
 
 import pytest
 
-from app.finance.statements.domain import Column, Item, build_amounts_table, checks, total_item
+from app.finance.statements.domain import checks
+from app.finance.statements.domain.tables import Column, Item, build_amounts_table, total_item
 
 
 @pytest.mark.parametrize(("used", "remark"), [(600_50, checks.ROUNDING_NOTE), (600_00, "")])

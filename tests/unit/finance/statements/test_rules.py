@@ -9,7 +9,7 @@ from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import AccountPost, KeyFigures
 from app.finance.budget.domain.contribution_shares import MemberShare
 from app.finance.ledger.domain.year_end import reconcile
-from app.finance.statements.domain import Frozen, PaperKind, Statements, accounts, checks, fields, notes, operations
+from app.finance.statements.domain import accounts, checks, fields, notes, operations
 from app.finance.statements.domain.initiatives import (
     Participation,
     PreviousParticipation,
@@ -17,11 +17,12 @@ from app.finance.statements.domain.initiatives import (
     build_annex,
     list_incomplete_reports,
 )
-from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
+from app.finance.statements.domain.tables import Frozen, PaperKind, Statements
 from app.funding.figures.domain.goals import GoalVerdict
 from app.funding.figures.domain.goals import JudgedGoal as Goal
-from app.funding.ledger.domain import Entry, Stage
+from app.funding.figures.domain.measures import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.ledger.domain.activities import build_project_activity
+from app.funding.ledger.domain.entries import Entry, Stage
 from app.funding.reports.domain.results import compute_participant_results
 from tests.factories import statements
 from tests.factories.statements import (

@@ -5,7 +5,8 @@ from datetime import date
 import pytest
 
 from app.finance.books.domain.outcome import Contingencies
-from app.finance.statements.domain import Frozen, checks, earlier_form, fields
+from app.finance.statements.domain import checks, earlier_form, fields
+from app.finance.statements.domain.tables import Frozen
 from app.funding.figures.domain.exhibits import Cell, Row, Table, Unit
 from tests.factories.statements import KR, build_expected, build_outcome, build_tables, get_row_texts, replace_nbsp
 

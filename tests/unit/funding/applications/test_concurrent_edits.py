@@ -6,7 +6,7 @@ from werkzeug.datastructures import MultiDict
 from app.funding.applications.domain.call_form import TailoredForm, find_section
 from app.funding.applications.domain.concurrent_edits import build_conflict_rows, compute_fingerprints, merge_answers
 from app.funding.applications.forms.rows import apply_row_action
-from app.funding.applying.domain import shorten_municipality_name
+from app.funding.applying.domain.receipt import shorten_municipality_name
 
 NEED, INITIATIVE = (find_section(TailoredForm(1), "need"), find_section(TailoredForm(1), "initiative"))
 PURPOSE, BUDGET = find_section(TailoredForm(1), "purpose"), find_section(TailoredForm(1), "budget")

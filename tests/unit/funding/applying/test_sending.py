@@ -7,7 +7,6 @@ import pytest
 
 from app.funding.applications.domain.call_form import TailoredForm
 from app.funding.applications.domain.calls import CallDays, CallState, compute_call_state
-from app.funding.applying.domain import ExpectedSchedule, build_receipt_sentences, describe_next_steps
 from app.funding.applying.domain.checks import (
     check_application,
     compute_earliest_board_day,
@@ -16,6 +15,7 @@ from app.funding.applying.domain.checks import (
     list_blocking_problems,
     to_canonical_json,
 )
+from app.funding.applying.domain.receipt import ExpectedSchedule, build_receipt_sentences, describe_next_steps
 from tests.factories.applications import full_answers
 
 DAY = date(2017, 2, 15)

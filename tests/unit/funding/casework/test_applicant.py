@@ -7,7 +7,7 @@ import pytest
 
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState
-from app.funding.applying.domain import ExpectedSchedule
+from app.funding.applying.domain.receipt import ExpectedSchedule
 from app.funding.casework.domain.journey import (
     ApplicantAction,
     ApplicantFacts,

@@ -6,7 +6,6 @@ from datetime import date
 import pytest
 
 from app.funding.agreements.domain.terms import GrantedLine
-from app.funding.figures.domain import BreakdownChoice, Listing, merge_with_default_choices
 from app.funding.figures.domain.display import hide_small_groups
 from app.funding.figures.domain.goals import (
     JudgedGoal,
@@ -16,6 +15,7 @@ from app.funding.figures.domain.goals import (
     parse_result,
     recompute_goal,
 )
+from app.funding.figures.domain.measures import BreakdownChoice, Listing, merge_with_default_choices
 from app.funding.reports.domain.error_messages import SENTENCES
 from app.funding.reports.domain.periods import Period, ReportState, validate_extension
 from app.funding.reports.domain.results import compute_participant_results

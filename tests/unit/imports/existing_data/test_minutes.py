@@ -7,7 +7,7 @@ from datetime import date, time
 import pytest
 
 from app.imports.existing_data import documents
-from app.imports.existing_data.domain import minutes
+from app.imports.existing_data.domain.minutes import decision_rows
 from app.imports.existing_data.domain.minutes.front import shorten_date_ranges
 from app.imports.existing_data.domain.rows import Context, validate_row
 from app.imports.existing_data.domain.source import Source, SourceFormat, SourceParagraph, build_table
@@ -44,11 +44,11 @@ def parse_row(*parts, **source_options):
 
 
 def parse_facts(*parts, **source_options):
-    return minutes.build_minutes_facts(parse_row(*parts, **source_options))
+    return decision_rows.build_minutes_facts(parse_row(*parts, **source_options))
 
 
 def parse_json(*parts, **source_options):
-    return minutes.as_json([parse_row(*parts, **source_options)])
+    return decision_rows.as_json([parse_row(*parts, **source_options)])
 
 
 def parse_paragraphs(*parts, **source_options):
@@ -57,7 +57,7 @@ def parse_paragraphs(*parts, **source_options):
 
 def facts_with_corrections(meeting, **values):
     meeting.values.update(values)
-    return minutes.build_minutes_facts(validate_row(KIND.by_name, meeting))
+    return decision_rows.build_minutes_facts(validate_row(KIND.by_name, meeting))
 
 
 @pytest.mark.parametrize(
@@ -418,7 +418,7 @@ def test_a_clean_file_is_kept_whole_without_a_warning(path):
 def test_a_decision_that_the_structure_does_not_settle_is_marked(heading, text, clauses):
     meeting = parse_row(FRONT, f"*§ 12 {heading}", text)
 
-    assert minutes.as_json([meeting])["paragraphs"][0]["clauses"] == clauses
+    assert decision_rows.as_json([meeting])["paragraphs"][0]["clauses"] == clauses
     assert "clauses" in meeting.list_children("paragraph")[0].doubts
 
 
@@ -528,7 +528,7 @@ def test_a_confirmed_decision_outside_the_range_is_refused():
 
 
 def test_no_minutes_give_empty_json():
-    assert minutes.as_json([]) == {}
+    assert decision_rows.as_json([]) == {}
 
 
 def test_a_date_after_a_heading_is_no_case_number():
@@ -542,7 +542,7 @@ def test_only_days_close_to_each_other_are_read_as_one_meeting():
 
 
 def test_only_a_date_that_was_found_is_said_to_be_read_from_the_file():
-    (assumption,) = minutes.list_assumptions(parse_row(FRONT, TWO))
+    (assumption,) = decision_rows.list_assumptions(parse_row(FRONT, TWO))
 
     assert assumption.startswith("Sammanträdesdatum 2025-02-14 är avläst")
-    assert list(minutes.list_assumptions(scan("Protokoll.pdf"))) == []
+    assert list(decision_rows.list_assumptions(scan("Protokoll.pdf"))) == []

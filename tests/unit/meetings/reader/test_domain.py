@@ -6,7 +6,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.meetings.reader.domain import compute_digests, describe_changes_since_read, may_be_cleared, may_keep_offline
+from app.meetings.reader.domain.read_state import (
+    compute_digests,
+    describe_changes_since_read,
+    may_be_cleared,
+    may_keep_offline,
+)
 
 FACTS = {
     "heading": "Val av justerare",

@@ -7,7 +7,7 @@ from app.association.reminders.domain import ReminderPlan
 from app.documents.word import parse_prose
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain.signatures.signing_deadline import attestation_dates
-from app.meetings.review.domain import (
+from app.meetings.review.domain.draft_changes import (
     FRONT,
     compute_fingerprints,
     describe_changed_places,

@@ -10,7 +10,7 @@ from PIL import Image
 
 from app.documents.letterhead.images import clean_picture
 from app.documents.letterhead.uploads import UnusableFileError
-from app.finance.statements.domain import PaperKind, Statements
+from app.finance.statements.domain.tables import PaperKind, Statements
 from app.funding.figures.domain import prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import (
     Caption,

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from app.finance.statements.domain import PaperKind, Statements
+from app.finance.statements.domain.tables import PaperKind, Statements
 from app.funding.figures.domain.exhibits import Caption, Cell, Row, Table
 from app.reporting.annual_report.domain.disclosures import list_disclosures
 from app.reporting.annual_report.domain.outline import Draft, DraftSection

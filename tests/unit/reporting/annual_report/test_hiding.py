@@ -16,9 +16,9 @@ import pytest
 import app
 from app.finance.statements.domain.fields import build_participation_fields
 from app.finance.statements.domain.initiatives import Participation, ReportedInitiative, build_annex
-from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.figures.domain.exhibits import Chapter, iter_tables
 from app.funding.figures.domain.goals import JudgedGoal, compute_result
+from app.funding.figures.domain.measures import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.reports.domain.results import compute_participant_results
 from app.reporting.goals.domain.participants import aggregate_participants
 

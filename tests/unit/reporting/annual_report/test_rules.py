@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.statements.domain import FailedCheck, MissingInput, PaperKind, Statements
+from app.finance.statements.domain.tables import FailedCheck, MissingInput, PaperKind, Statements
 from app.funding.figures.domain import prose, snapshots
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, DocumentSigner, Row, Table, Unit, WholeDocument
 from app.funding.figures.domain.prose import ProseField

@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.figures.domain.goals import GoalVerdict
+from app.funding.figures.domain.measures import FigureCount, Gender, Measure, merge_with_default_choices
 from app.kernel.core.errors import DomainError
 from app.reporting.goals.domain import chapters, gender, goals, require_valid_texts
 from app.reporting.goals.domain.gender import Pair

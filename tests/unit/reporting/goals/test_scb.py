@@ -5,7 +5,7 @@ import io
 import pytest
 import xlsxwriter
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.errors import DomainError
 from app.reporting.goals.domain import equivalents
 from app.reporting.goals.models import EquivalentsFile

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.text.rich.rich_text import RichText
-from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import FigureEntry, Source
+from app.reporting.indicators.domain.key_figures import Share
 from app.reporting.indicators.domain.pasted_results import parse_pasted_results
 from app.reporting.indicators.domain.report import SUMMARY, Report
 from app.reporting.indicators.domain.results import Trend, aggregate_results, compute_trend, list_implausible_figures

@@ -5,16 +5,17 @@ from dataclasses import replace
 from hypothesis import given, seed
 from hypothesis import strategies as st
 
-from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import format_share, reveals_persons
 from app.funding.figures.domain.goals import GoalResult
+from app.funding.figures.domain.measures import Gender
 from app.reporting.goals.domain.goals import build_persons_reading
-from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import REGISTER, FigureEntry
+from app.reporting.indicators.domain.key_figures import Share
 from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import aggregate_results
-from app.reporting.surveys.domain import AskedQuestion, SurveyState, catalogue
+from app.reporting.surveys.domain import catalogue
 from app.reporting.surveys.domain.counts import Answered, Counted, merge_counts
+from app.reporting.surveys.domain.survey import AskedQuestion, SurveyState
 
 LEAST, PERSONS = 10, 5
 QUESTION = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)

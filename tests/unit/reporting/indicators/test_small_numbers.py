@@ -6,14 +6,15 @@ from itertools import product
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.figures.domain import GENDERS, Gender
-from app.reporting.indicators.domain import Share
+from app.funding.figures.domain.measures import GENDERS, Gender
 from app.reporting.indicators.domain.entries import FigureEntry
+from app.reporting.indicators.domain.key_figures import Share
 from app.reporting.indicators.domain.report import Report
 from app.reporting.indicators.domain.results import aggregate_results
 from app.reporting.indicators.domain.small_numbers import Origin, find_hidden_margins
-from app.reporting.surveys.domain import SurveyState, catalogue
+from app.reporting.surveys.domain import catalogue
 from app.reporting.surveys.domain.counts import Answered, Counted
+from app.reporting.surveys.domain.survey import SurveyState
 
 A, B, C = map(Origin, "ABC")
 WOMEN, MEN, NOT_STATED = GENDERS

@@ -3,8 +3,8 @@
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.reporting.surveys.domain import AskedQuestion
 from app.reporting.surveys.domain.pasted_counts import parse_pasted_counts
+from app.reporting.surveys.domain.survey import AskedQuestion
 
 QUESTIONS = [
     AskedQuestion("a", "g", "Är stödet bra?", ("Sällan", "Ofta", "Alltid"), 1),

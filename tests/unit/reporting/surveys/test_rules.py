@@ -4,18 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from app.funding.figures.domain import Gender
+from app.funding.figures.domain.measures import Gender
 from app.kernel.core.errors import DomainError
-from app.reporting.surveys.domain import (
+from app.reporting.surveys.domain import catalogue, counts, wording
+from app.reporting.surveys.domain.survey import (
     SURVEY_MACHINE,
     Readiness,
     SurveyEvent,
     SurveyState,
-    catalogue,
-    counts,
     list_steps,
     require_valid_question,
-    wording,
 )
 from app.reporting.surveys.models import SurveyBundle, SurveyInvitation
 

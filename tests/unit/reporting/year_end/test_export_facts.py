@@ -6,9 +6,9 @@ from app.association.organisation.domain.bodies import PartyType
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
-from app.finance.ledger.domain import budget_entries
 from app.finance.ledger.domain.outlook import build_outlook
-from app.funding.ledger.domain import Ledger
+from app.finance.ledger.domain.rows import budget_entries
+from app.funding.ledger.domain.entries import Ledger
 from app.reporting.year_end.domain.exports import build_association_facts, build_scb_facts
 
 LINES = all_lines([build_member_line(1, "Regionen"), build_member_line(2, "Norsjö"), build_member_line(3, "Malå")])

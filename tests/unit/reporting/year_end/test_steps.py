@@ -5,11 +5,11 @@ from datetime import date
 import pytest
 
 from app.finance.books.domain.book_tables import build_balances_table
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
 from app.reporting.annual_report.domain.states import DocumentState as State
-from app.reporting.year_end import domain
-from app.reporting.year_end.domain import DocumentStatus, Facts, Stage, Step, choose_year_tag
+from app.reporting.year_end.domain import year_steps
+from app.reporting.year_end.domain.year_steps import DocumentStatus, Facts, Stage, Step, choose_year_tag
 from tests.factories.statements import build_outcome, get_row_texts
 
 DAY = date(2025, 11, 20)
@@ -23,7 +23,7 @@ def build_year_facts(today, *, year=2026, done=None, began=date.min, **fields):
         duty.kind: duty
         for during in (year - 1, year + 1)
         for duty in build_duties(during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began)
-        if domain.duty_year(year, duty.kind) == during
+        if year_steps.duty_year(year, duty.kind) == during
     }
     documents = {kind: fields.pop(kind) for kind in PaperKind if kind in fields}
     return Facts(year, date.fromisoformat(today), duties_by_kind, documents, **fields)
@@ -74,17 +74,17 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
     ],
 )
 def test_the_steps_follow_what_there_is(year_facts, stepper, first):
-    all_steps = domain.build_steps(year_facts)
-    now = domain.find_current_step(all_steps)
+    all_steps = year_steps.build_steps(year_facts)
+    now = year_steps.find_current_step(all_steps)
     assert "".join(SIGNS[step.state] for step in all_steps) == stepper
     assert (
-        next((action.label for action in (domain.list_missing_items(year_facts, now.stage) if now else ())), None)
+        next((action.label for action in (year_steps.list_missing_items(year_facts, now.stage) if now else ())), None)
         == first
     )
 
 
 def test_a_step_says_its_last_day_until_it_is_done():
-    dates = {step.label: step.date for step in domain.build_steps(build_year_facts("2026-02-01", **BUDGET))}
+    dates = {step.label: step.date for step in year_steps.build_steps(build_year_facts("2026-02-01", **BUDGET))}
     assert (dates["Budget"], dates["Delår"]) == ("2025-11-20", "")
     assert dates["Årsredovisning"] == "senast 2027-03-31"
 
@@ -104,13 +104,13 @@ def test_most_pressing_year_is_the_one_with_work_to_do(today, last, expected):
         build_year_facts(today, **BUDGET),
         build_year_facts(today, year=2027),
     ]
-    assert domain.find_most_urgent_year(years, date.fromisoformat(today)) == expected
+    assert year_steps.find_most_urgent_year(years, date.fromisoformat(today)) == expected
 
 
 def test_only_what_is_not_begun_can_be_waived():
     begun = build_year_facts("2025-10-01", has_budget=True, done={DutyKind.CONSULTATION: NOT_OURS})
-    assert [stage for stage in Stage if domain.can_be_waived(begun, stage)] == [Stage.CLOSING, Stage.REPORT]
-    assert domain.list_waived_stages(begun) == [Stage.CONSULTATION]
+    assert [stage for stage in Stage if year_steps.can_be_waived(begun, stage)] == [Stage.CLOSING, Stage.REPORT]
+    assert year_steps.list_waived_stages(begun) == [Stage.CONSULTATION]
 
 
 def test_the_auditor_gets_every_account_as_it_is_booked():
@@ -121,13 +121,13 @@ def test_the_auditor_gets_every_account_as_it_is_booked():
 
 
 def test_a_budget_without_a_plan_wants_both_and_leaves_the_rest_to_a_begun_plan():
-    actions = domain.list_missing_items(build_year_facts("2026-01-10", has_budget=True), Stage.BUDGET)
+    actions = year_steps.list_missing_items(build_year_facts("2026-01-10", has_budget=True), Stage.BUDGET)
     assert [action.text for action in actions] == [
         "Verksamhetsplanen är inte påbörjad.",
         "Budgeten för 2026 är inte fastställd.",
     ]
     assert not list(
-        domain.list_missing_items(build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET)
+        year_steps.list_missing_items(build_year_facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET)
     )
 
 

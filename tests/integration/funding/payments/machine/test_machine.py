@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from app.finance.ledger.queries import read_ledger
-from app.funding.ledger.domain import Measure
+from app.funding.ledger.domain.entries import Measure
 from app.funding.payments import queries
 from app.funding.payments.domain.account import Key, LineAccount
 from tests.factories.economy import KR

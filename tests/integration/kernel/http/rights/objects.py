@@ -19,7 +19,7 @@ from app.devtools.seed_files import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.finance.ledger.queries import read_outlook
-from app.finance.statements.domain import PaperKind
+from app.finance.statements.domain.tables import PaperKind
 from app.funding.applications.domain.access import WriterPart
 from app.funding.applications.services import Colleague
 from app.funding.applying.services import drafts, invitations, questions
