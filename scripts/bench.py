@@ -33,7 +33,7 @@ SUBJECTS = {
         "app/kernel/text/",
         "app/documents/",
         "app/association/personal_links/",
-        "app/meetings/agenda/domain/items/headings",
+        "app/meetings/agenda/domain/items/pasted_agenda",
         "app/meetings/review/",
         "app/funding/calls/domain/",
         "app/finance/books/",

@@ -22,7 +22,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app import create_app
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.config import Settings
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core import days
@@ -65,7 +65,7 @@ def pytest_configure(config: pytest.Config) -> None:
     postgres.make_run_directory()
     engines.PRAGMAS = (*engines.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
     engines.QUERY_CACHE_SIZE = 5000  # tests ask every question that there is
-    strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
+    authentication.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
     database.close_connections_with_their_pools()
     database.refuse_locks_on_outer_joins()
     compiled.share()

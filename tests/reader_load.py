@@ -51,7 +51,7 @@ from app.kernel.database import db
 from app.kernel.text import emails
 from app.kernel.text.parsing import ParseError
 from app.kernel.text.spreadsheets import table_reader
-from app.meetings.agenda.domain.items.headings import read_agenda
+from app.meetings.agenda.domain.items.pasted_agenda import read_agenda
 from app.meetings.agenda.forms import NewHeadingsForm
 from app.meetings.agenda.models import Meeting
 from app.meetings.review.services.word_files import read_edits

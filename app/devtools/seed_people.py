@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from app.association.accounts.domain.demonstration import PUBLISHED_APP_SECRET, PUBLISHED_PASSWORD
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.association.organisation.domain.bodies import PartyType
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -15,7 +15,7 @@ APP_SECRET = PUBLISHED_APP_SECRET
 
 def current_totp_code() -> str:
     """Return the code that the demonstration's authenticator app shows."""
-    return strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now()))
+    return authentication.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now()))
 
 
 @dataclass(frozen=True, slots=True)

@@ -173,7 +173,7 @@ WRONG_IMPORTS = [
     ("decisions.delegated.services", "app.kernel.http.web", "no-http-below-routes"),
     ("documents.word.renderer", "flask_wtf", "no-http-below-routes"),
     ("finance.statements.queries", "app.funding.payments.models", "one-ledger"),
-    ("finance.budget.services.outside", "app.finance.budget.services.effects", "one-gate"),
+    ("finance.budget.services.outside_adoption", "app.finance.budget.services.effects", "one-gate"),
     ("decisions.matters.services.recount", "app.meetings.minutes.domain.voting.question_results", "independent-audit"),
 ]
 

@@ -68,8 +68,8 @@ UNLINKED_FILES = {
 # Views without a login that do not ask the query.
 ASK_NOTHING = {
     "about logging in, or about the visitor's own link or subscription": """
-        association.accounts.routes.answers:outside_answer association.accounts.routes.entry_links:enter
-        association.accounts.routes.people:forgotten association.accounts.routes.visits:outside_keys
+        association.accounts.routes.provider_callback:outside_answer association.accounts.routes.entry_links:enter
+        association.accounts.routes.people:forgotten association.accounts.routes.provider_redirect:outside_keys
         association.accounts.routes.login_pages:login association.accounts.routes.login_pages:second_step
         association.accounts.routes.login_pages:use_invitation association.personal_links.routes:sent
         site.public.routes.subscriptions:answer site.public.routes.subscriptions:ask

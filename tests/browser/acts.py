@@ -11,7 +11,7 @@ from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 from playwright.sync_api import TimeoutError as WaitedInVain
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.devtools.demo.people import load_association
 from app.devtools.seed_people import APP_SECRET, PASSWORD
 from app.kernel.core import clock
@@ -198,7 +198,8 @@ class Visitor:
         """Re-authenticate with the password and the demo's authenticator code."""
         self.fill("Ditt lösenord", PASSWORD)
         self.fill(
-            "Kod från autentiseringsappen", strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now()))
+            "Kod från autentiseringsappen",
+            authentication.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now())),
         )
 
 

@@ -10,7 +10,7 @@ import pytest
 from playwright.sync_api import expect
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.devtools.seed_files import one_page_pdf
 from app.kernel.core.actor import Role
 from tests.browser import acts, agenda
@@ -442,7 +442,9 @@ def lock_minutes(director):
 def sign(signer, klubba):
     signer.page.locator("summary", has_text="Använd en autentiseringsapp").click()
     secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
-    signer.fill("Kod från autentiseringsappen", strong.compute_totp_code(secret, compute_totp_counter(klubba.now())))
+    signer.fill(
+        "Kod från autentiseringsappen", authentication.compute_totp_code(secret, compute_totp_counter(klubba.now()))
+    )
     signer.press("Justera protokollet §§ 1–13", "reservkoder")
     return secret
 
@@ -500,7 +502,7 @@ def hold_second_meeting(director, counter, klubba, secret):
         director.fill("E-postadress", build_email_address(DIRECTOR))
         director.fill("Lösenord", PASSWORD)
         director.press("Logga in")
-        code = strong.compute_totp_code(secret, compute_totp_counter(klubba.now()))
+        code = authentication.compute_totp_code(secret, compute_totp_counter(klubba.now()))
         director.fill("Kod från autentiseringsappen, eller en reservkod", code)
         director.press("Logga in", acts.OVERVIEW)
         counter.end_stage("second login")

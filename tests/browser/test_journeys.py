@@ -11,7 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services.strong import compute_totp_code
+from app.association.accounts.services.authentication import compute_totp_code
 from app.kernel.core import clock as kernel_clock
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts

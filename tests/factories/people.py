@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain.names import sort_key
 from app.association.accounts.models import Person, User
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.association.organisation.domain.bodies import BodyKind, PartyType
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat
 from app.kernel.core import clock
@@ -94,7 +94,7 @@ def _build_user(person: Person, email: str, password: str | None) -> User:
     address = email or person.email or f"person{person.id}@alvbygden.example"
     hashed = None
     if password is not None:
-        hashed = _hashes.get(password) or strong.hash_new_password(password, person, address)
+        hashed = _hashes.get(password) or authentication.hash_new_password(password, person, address)
         _hashes[password] = hashed
     return User(person=person, email=address.lower(), password_hash=hashed, created_at=clock.now())
 

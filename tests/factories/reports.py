@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.devtools.demo.reporting import invented
-from app.funding.agreements.domain.default_plans import build_default_reports
+from app.funding.agreements.domain.default_schedule import build_default_reports
 from app.funding.agreements.domain.states import AgreementState, SignedBy
 from app.funding.agreements.domain.terms import SignedAgreement
 from app.funding.agreements.models import Agreement, AgreementReport

@@ -6,12 +6,12 @@ from datetime import date
 from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, find_purpose
 from app.finance.statements.domain import (
-    accounts,
     balance_requirement,
     balance_sheet,
+    budget_comparison,
+    cash_flow,
     income_statement,
     notes,
-    operations,
 )
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
 from app.funding.ledger.domain.activities import build_funded_activity
@@ -42,14 +42,14 @@ def initiative(number):
     return build_funded_activity(NAMES.get(number, f"Insats {number}"), initiative_id=number)
 
 
-def build_expected(heading, kronor) -> operations.Expected:
+def build_expected(heading, kronor) -> budget_comparison.Expected:
     """Return a budget or a forecast from kronor by line, or by (line, activity)."""
     entries = []
     for key, value in kronor.items():
         line, activity = key if isinstance(key, tuple) else (key, None)
         purpose = find_purpose(LINES[line], activity)
         entries.append(Entry(Stage.BUDGET, purpose, 0, value * KR, line=line))
-    return operations.Expected(heading, entries)
+    return budget_comparison.Expected(heading, entries)
 
 
 def build_initiative_post(number, kronor) -> AccountPost:
@@ -59,21 +59,21 @@ def build_initiative_post(number, kronor) -> AccountPost:
 def build_tables(
     now, before=None, *, budget=None, forecast=None, years=(), same_period=None, contingencies=None
 ) -> list[Table]:
-    books = accounts.Books(now, before, LINES, same_period)
+    books = cash_flow.Books(now, before, LINES, same_period)
     numbered = notes.build_notes(books)
     statements = (
         income_statement.build_table(books, budget, forecast),
         balance_sheet.build_table(books, contingencies or {}),
-        accounts.build_cash_flow(books),
+        cash_flow.build_cash_flow(books),
     )
     parts = [
-        *([operations.build_overview_table(years)] if years else []),
-        operations.build_operating_table(books, budget, forecast),
-        accounts.build_investments(books),
+        *([budget_comparison.build_overview_table(years)] if years else []),
+        budget_comparison.build_operating_table(books, budget, forecast),
+        cash_flow.build_investments(books),
         *(notes.add_references(statement, numbered) for statement in statements),
         *numbered,
         balance_requirement.build_table(books),
-        operations.build_costs_chart(books, budget, forecast),
+        budget_comparison.build_costs_chart(books, budget, forecast),
     ]
     return [part.table if isinstance(part, Chart) else part for part in parts if not isinstance(part, str)]
 

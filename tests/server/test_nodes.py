@@ -14,7 +14,7 @@ from alembic import command
 from sqlalchemy import create_engine, text
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services.strong import compute_totp_code
+from app.association.accounts.services.authentication import compute_totp_code
 from app.kernel.database.s3_storage import S3Storage
 from app.kernel.ops import backup
 from app.kernel.ops.schema import alembic_config

@@ -35,7 +35,7 @@ FILE_PARSERS = (
 PASTE_PARSERS = (
     "app.imports.existing_data.documents.read_source",
     "app.kernel.text.spreadsheets.table_reader.parse_pasted",
-    "app.meetings.agenda.domain.items.headings.read_agenda",
+    "app.meetings.agenda.domain.items.pasted_agenda.read_agenda",
 )
 _UPLOADS, _WRITERS = "test.uploads", "test.writers"
 

@@ -5,7 +5,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import Totp, User
-from app.association.accounts.services.strong import compute_totp_code, decrypt_secret, encrypt_secret
+from app.association.accounts.services.authentication import compute_totp_code, decrypt_secret, encrypt_secret
 from app.kernel.core import clock
 
 SECRET = "KLUBBAPROVETKLUBBAPROVETKLUBBA22"

@@ -8,7 +8,7 @@ from flask.cli import AppGroup
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.services import factors
+from app.association.accounts.services import second_factors
 from app.association.accounts.services.person_lookup import list_address_holders
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -33,7 +33,7 @@ def reset_second_factor(email: str) -> None:
     The reset is logged, e-mailed to the person, and noted on their signatures for a year.
     """
     with _transaction_for_person(email) as (session, person):
-        factors.reset_second_factor(session, actor=None, person_id=person.id)
+        second_factors.reset_second_factor(session, actor=None, person_id=person.id)
     click.echo(
         f"Tvåstegsinloggningen för {person.name} är borttagen. Logga in med lösenordet och lägg "
         "till en ny under Mitt konto."

@@ -7,8 +7,8 @@ from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
+from app.association.accounts.domain.external_identities import AttemptPurpose
 from app.association.accounts.domain.login_limits import Purpose
-from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.domain.providers import ProviderKind
 from app.kernel.database import holds, points
 from app.kernel.database.counters import prevent_id_reuse

@@ -4,21 +4,28 @@ from flask import Flask
 from flask_login import LoginManager
 
 from app.association.accounts import cli, queries, routes
-from app.association.accounts.domain import outside
+from app.association.accounts.domain import external_identities
 from app.association.accounts.domain.error_messages import SENTENCES
 from app.association.accounts.routes import (
     account,
-    answers,
     bindings,
     demonstration,
+    double_submit,
     entry_links,
     login_pages,
     people,
-    repeats,
-    visits,
+    provider_callback,
+    provider_redirect,
 )
 from app.association.accounts.routes.sessions import load_session_user, redirect_limited_login, refuse_issuing_after_eid
-from app.association.accounts.services import attempts, confirmations, providers, published_password, sessions, strong
+from app.association.accounts.services import (
+    attempts,
+    authentication,
+    confirmations,
+    providers,
+    published_password,
+    sessions,
+)
 from app.kernel.core import errors, todo
 from app.kernel.database import audit_chain
 from app.kernel.health import conditions
@@ -37,12 +44,12 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(entry_links.pages)
     app.before_request(redirect_limited_login)
-    outbox.queued.subscribe(repeats.note_mail)
+    outbox.queued.subscribe(double_submit.note_mail)
     app.cli.add_command(cli.accounts)
     worker.periodic_tasks.subscribe(worker.throttle(sessions.delete_expired_records, worker.SWEEP_INTERVAL))
-    conditions.health_checks.subscribe(strong.check_authenticator_apps)
+    conditions.health_checks.subscribe(authentication.check_authenticator_apps)
     conditions.health_checks.subscribe(published_password.check_demonstration)
-    secret_check.checks.subscribe(strong.check_authenticator_apps)
+    secret_check.checks.subscribe(authentication.check_authenticator_apps)
     _init_outside_logins(app)
     _init_demonstration(app)
 
@@ -66,10 +73,10 @@ def _init_demonstration(app: Flask) -> None:
 
 def _init_outside_logins(app: Flask) -> None:
     load_providers(app)
-    errors.register_messages(outside.SENTENCES)
+    errors.register_messages(external_identities.SENTENCES)
     app.jinja_env.globals.update(login_providers=queries.list_providers)
     app.before_request(refuse_issuing_after_eid)
-    app.register_error_handler(outside.ConfirmationNeeded, visits.redirect_to_eid_confirmation)
+    app.register_error_handler(external_identities.ConfirmationNeeded, provider_redirect.redirect_to_eid_confirmation)
     todo.tasks.subscribe(bindings.list_comparison_tasks)
     worker.periodic_tasks.subscribe(worker.throttle(attempts.delete_old_attempts, worker.SWEEP_INTERVAL))
     conditions.health_checks.subscribe(providers.check_providers)

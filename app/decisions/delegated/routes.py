@@ -10,9 +10,9 @@ from app.association.register.domain.matters import CasePanel
 from app.decisions.delegated import domain, queries, services
 from app.decisions.delegated.forms import DecisionForm
 from app.decisions.governing.queries import list_delegation_rules
-from app.decisions.matters.queries.between import map_corrections, map_ruling_decisions
-from app.decisions.matters.routes import between
-from app.decisions.matters.services.between import find_undecided_matter, get_matter
+from app.decisions.matters.queries.between_meetings import map_corrections, map_ruling_decisions
+from app.decisions.matters.routes import between_meetings
+from app.decisions.matters.services.between_meetings import find_undecided_matter, get_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
@@ -93,16 +93,20 @@ def new() -> ViewResponse:
     if replaced:
         cases.setdefault(str(replaced.case_id), replaced.case.number)  # it may be closed
     form.offer(queries.map_deciders(session, form.decided_on.data), cases)
-    is_ready = form.edit_rows_or_validate() and between.is_complete(form) and not between.hold_for_frame(form)
+    is_ready = (
+        form.edit_rows_or_validate()
+        and between_meetings.is_complete(form)
+        and not between_meetings.hold_for_frame(form)
+    )
     if (
         is_ready
-        and not between.hold_for_warnings(form)
+        and not between_meetings.hold_for_warnings(form)
         and (new_decision := form.run_for_result(_register_from_form, form, replaced))
     ):
         message = f"{new_decision.label} är registrerat och väntar på att anmälas."
         return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
     is_correction = has_ruling and getattr(form, "corrected", None) is not None
-    return between.render_form(
+    return between_meetings.render_form(
         form,
         "decisions/delegated/new.html",
         decider_id=(form.decided_by_id.data or None) if is_correction else None,
@@ -116,17 +120,17 @@ def _build_replacement_form(replaced: DelegatedDecision) -> DecisionForm:
     """Build the form with all that a decision without a ruling says."""
     names = ("kind", "decided_on", "decided_by_id", "heading", "ground", "urgency", "background", "clauses", "case_id")
     values = {name: getattr(replaced, name) for name in names}
-    return between.build_form(DecisionForm, values, leaves_matter=True, may_correct=True)
+    return between_meetings.build_form(DecisionForm, values, leaves_matter=True, may_correct=True)
 
 
 def _build_form(session: Session, corrected: DelegatedDecision | None) -> DecisionForm:
     """Build an empty form, or one that opens with the ruling of a decision to correct."""
     if corrected is None or request.method != "GET":
-        return between.build_form(DecisionForm, _get_initial_values(session), may_correct=True)
+        return between_meetings.build_form(DecisionForm, _get_initial_values(session), may_correct=True)
     values = {name: getattr(corrected, name) for name in ("kind", "decided_by_id", "ground", "case_id")}
     values["heading"] = f"Rättelse av {corrected.label}"
     ruling = services.find_correctable_ruling(session, corrected)
-    return between.build_form(DecisionForm, values, ruling, may_correct=True)
+    return between_meetings.build_form(DecisionForm, values, ruling, may_correct=True)
 
 
 def _get_initial_values(session: Session) -> dict[str, object]:
@@ -144,7 +148,7 @@ def _get_initial_values(session: Session) -> dict[str, object]:
 
 
 def _register_from_form(session: Session, form: DecisionForm, replaced: DelegatedDecision | None) -> DelegatedDecision:
-    values = form.service_kwargs | between.read_ruling(form)
+    values = form.service_kwargs | between_meetings.read_ruling(form)
     return services.register_decision(session, actor=require_actor(), replaces=replaced, **values)
 
 

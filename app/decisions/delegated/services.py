@@ -29,8 +29,8 @@ from app.association.register.services.readers import Exposure, Rows
 from app.decisions.delegated import domain, queries
 from app.decisions.delegated.domain import DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.queries.between import map_ruling_decisions
-from app.decisions.matters.services import between, gate, recusals
+from app.decisions.matters.queries.between_meetings import map_ruling_decisions
+from app.decisions.matters.services import between_meetings, gate, recusals
 from app.decisions.matters.services.matter import find_matter
 from app.documents.files import services as files
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
@@ -119,7 +119,9 @@ def register_decision(
         NotFound: when there is no such person or case.
     """
     typed, ground = cleaning.split_att_clauses(clauses), ground.strip()
-    att_clauses = between.word_decision(session, case_id, typed, ruling, leaves_matter=leaves_matter, may_correct=True)
+    att_clauses = between_meetings.word_decision(
+        session, case_id, typed, ruling, leaves_matter=leaves_matter, may_correct=True
+    )
     domain.check_decision(kind, decided_on, heading, att_clauses, ground, urgency, today=clock.today())
     if replaces and not is_replaceable(session, replaces):
         raise DomainError("delegation.replaced", label=replaces.label)
@@ -158,7 +160,7 @@ def register_decision(
     decision.number = counters.allocate(session, domain.build_counter_name(kind, decision.year))
     context = build_base_context(session, body, case, decision.heading, decision.label, decided_on)
     context |= _build_decision_context(decision, decider) | {"sekretess": secrecy.find_provision(session, case)}
-    corrected = between.find_delegate_ruling(between.get_matter(session, case.id)) if ruling else None
+    corrected = between_meetings.find_delegate_ruling(between_meetings.get_matter(session, case.id)) if ruling else None
     earlier = corrected or replaces
     if earlier:
         context["anmals"] = f"Beslutet rättar och ersätter {earlier.label}. {context['anmals']}"
@@ -176,7 +178,7 @@ def register_decision(
         authority = DelegateCorrection(mandate, decided_by_id, mandate.origin) if corrected else mandate
         name = capfirst(f"{decider.title} {decider.name}")
         recorded = DecisionRecorded(case.id, record_id, decided_on, body.id, name, decision.label, ruling.clauses)
-        gate.put_into_effect(between.get_matter(session, case.id), ruling, authority, recorded, actor=actor)
+        gate.put_into_effect(between_meetings.get_matter(session, case.id), ruling, authority, recorded, actor=actor)
     if replaces:
         _retire_decision(session, actor, replaces, decision)
     _tell_decider(session, actor, decision)
@@ -198,7 +200,7 @@ def _retire_decision(session: Session, actor: Actor | None, old: DelegatedDecisi
 
 def find_correctable_ruling(session: Session, decision: DelegatedDecision) -> MatterRuling | None:
     """Return the ruling of a decision for as long as it is in effect and not annulled."""
-    in_effect = between.find_delegate_ruling(find_matter(session, decision.case_id))
+    in_effect = between_meetings.find_delegate_ruling(find_matter(session, decision.case_id))
     return (
         in_effect.ruling if in_effect and in_effect.decision_id == decision.id and not in_effect.is_annulled else None
     )

@@ -9,7 +9,7 @@ from app.association.register.domain import authority
 from app.association.register.services import hooks as register_hooks
 from app.decisions.after_meeting import services as after_meeting
 from app.decisions.matters import cli, domain, routes
-from app.decisions.matters.queries import between
+from app.decisions.matters.queries import between_meetings
 from app.decisions.matters.routes import appeals, findings, recusals
 from app.decisions.matters.services import audit, lifecycle, signed_paragraphs
 from app.decisions.matters.services.recusals import map_hints
@@ -52,7 +52,7 @@ def init_app(app: Flask) -> None:
     register_hooks.decision_recorded.subscribe(signed_paragraphs.on_decision_recorded)
     register_hooks.treatment_changed.subscribe(lifecycle.sync_agenda_stage)
     register_hooks.matter_called.subscribe(lifecycle.call_up_matter)
-    settled_between_meetings.provide(between.map_settled)
+    settled_between_meetings.provide(between_meetings.map_settled)
     ruling_correction_proposed.subscribe(signed_paragraphs.check_correction)
     ruling_corrected.subscribe(signed_paragraphs.on_corrected)
     todo.tasks.subscribe(routes.list_tasks)

@@ -12,8 +12,8 @@ from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.matters import CasePanel
 from app.association.register.domain.rulings import MatterRuling
 from app.decisions.delegated.services import build_case_choices
-from app.decisions.matters.routes import between
-from app.decisions.matters.services.between import find_undecided_matter, review_ruling
+from app.decisions.matters.routes import between_meetings
+from app.decisions.matters.services.between_meetings import find_undecided_matter, review_ruling
 from app.decisions.per_capsulam import forms, policies, queries, services
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, SENTENCES, STATE_WORDS, PcState, describe_votes
 from app.decisions.per_capsulam.models import PerCapsulamDecision
@@ -220,26 +220,28 @@ def new() -> ViewResponse:
     """Warn that the form is legally uncertain, and create a draft question."""
     if not settings_queries.get_charter(db.session()).per_capsulam:
         return redirect_to("per_capsulam.index")
-    form = between.build_form(forms.QuestionForm, {})
+    form = between_meetings.build_form(forms.QuestionForm, {})
     form.prevent_double_submit = True
     if _is_submitted_and_valid(form) and (question := form.run_for_result(_create_from_form, form)):
         return redirect_to("per_capsulam.papers", decision_id=question.id)
-    return between.render_form(form, "decisions/per_capsulam/question.html", decision=None)
+    return between_meetings.render_form(form, "decisions/per_capsulam/question.html", decision=None)
 
 
 def _create_from_form(session: Session, form: forms.QuestionForm) -> PerCapsulamDecision:
-    return services.create_question(session, actor=require_actor(), facts=form.to_facts(**between.read_ruling(form)))
+    return services.create_question(
+        session, actor=require_actor(), facts=form.to_facts(**between_meetings.read_ruling(form))
+    )
 
 
 def _edit_from_form(session: Session, form: forms.QuestionForm, decision_id: int) -> None:
-    facts = form.to_facts(**between.read_ruling(form))
+    facts = form.to_facts(**between_meetings.read_ruling(form))
     services.edit_question(session, actor=require_actor(), decision_id=decision_id, facts=facts)
 
 
 def _is_submitted_and_valid(form: forms.QuestionForm) -> bool:
     """Fill the case choices; return True for a valid submit, False for a row edit or a next step."""
     form.case_id.choices = build_case_choices(db.session())
-    return form.edit_rows_or_validate() and between.is_complete(form)
+    return form.edit_rows_or_validate() and between_meetings.is_complete(form)
 
 
 def _get_draft_or_redirect(decision_id: int) -> PerCapsulamDecision:
@@ -256,12 +258,12 @@ def edit(decision_id: int) -> ViewResponse:
     """Change a draft."""
     question = _get_draft_or_redirect(decision_id)
     values, ruling = forms.QuestionForm.read_draft(question), MatterRuling.from_json(question.ruling)
-    form = between.build_form(
+    form = between_meetings.build_form(
         forms.QuestionForm, values, ruling, leaves_matter=question.leaves_matter, owner_id=question.id
     )
     if _is_submitted_and_valid(form) and form.run_service(_edit_from_form, form, decision_id):
         return flash_and_redirect("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
-    return between.render_form(form, "decisions/per_capsulam/question.html", decision=question)
+    return between_meetings.render_form(form, "decisions/per_capsulam/question.html", decision=question)
 
 
 @pages.route(f"{QUESTION_PATH}/handlingar", methods=GET_POST)

@@ -7,7 +7,7 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.organisation.domain.quorum import has_quorum
@@ -25,7 +25,7 @@ from app.association.register.services.readers import Exposure, Rows
 from app.association.reminders.services import Awaited
 from app.decisions.delegated import services as outside
 from app.decisions.matters.queries.recusals import list_recusals
-from app.decisions.matters.services import between, gate, recusals
+from app.decisions.matters.services import between_meetings, gate, recusals
 from app.decisions.per_capsulam import documents, domain, models, notifications, queries
 from app.decisions.per_capsulam.domain import AskingFacts, FormAnswer, MatterAnswer, PcEvent, PcState, format_label
 from app.documents import kinds
@@ -102,7 +102,9 @@ def _apply_facts(session: Session, question: models.PerCapsulamDecision, facts: 
     if background != question.background:
         question.background = background
     typed = cleaning.split_att_clauses(facts.clauses)
-    clauses = between.word_decision(session, question.case_id, typed, facts.ruling, leaves_matter=facts.leaves_matter)
+    clauses = between_meetings.word_decision(
+        session, question.case_id, typed, facts.ruling, leaves_matter=facts.leaves_matter
+    )
     question.clauses, question.deadline = list(clauses), facts.deadline
     question.ruling, question.leaves_matter = ruling_to_json(facts.ruling), facts.leaves_matter
     _check_matter(session, question)
@@ -112,9 +114,9 @@ def _check_matter(session: Session, question: models.PerCapsulamDecision) -> Non
     """Refuse a question that could not settle its case's matter today, or does not say if it would."""
     ruling = MatterRuling.from_json(question.ruling)
     if ruling is None:
-        between.word_decision(session, question.case_id, (), None, leaves_matter=question.leaves_matter)
+        between_meetings.word_decision(session, question.case_id, (), None, leaves_matter=question.leaves_matter)
     else:
-        matter = between.get_matter(session, question.case_id)
+        matter = between_meetings.get_matter(session, question.case_id)
         gate.check_ruling(matter, ruling, PerCapsulam(), _cite(session, question, record_id=0))
 
 
@@ -459,7 +461,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
         return
     ruling = MatterRuling.from_json(question.ruling)
     if ruling is not None:
-        between.get_matter(session, question.case_id).lock()
+        between_meetings.get_matter(session, question.case_id).lock()
         if _describe_obstacle(session, question):
             _end_without_decision(session, actor, question, PcEvent.STOP, _OVERTAKEN)
             return
@@ -484,7 +486,7 @@ def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamD
         accepted = sum(answer.form is FormAnswer.YES for answer in answers)
         authority = PerCapsulam(len(question.holders), accepted, is_carried=won)
         # No actor: the last answer triggered it.
-        matter = between.get_matter(session, question.case_id)
+        matter = between_meetings.get_matter(session, question.case_id)
         gate.put_into_effect(matter, ruling, authority, _cite(session, question, record_id), actor=None)
     email = render_email(
         "decisions/per_capsulam/email/decided.txt", decision=question, votes=domain.describe_votes(answers)

@@ -14,7 +14,7 @@ from app.devtools.demo import bookkeeping, find_day_without_meeting
 from app.finance.budget import queries as budgets
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import outside
+from app.finance.budget.services import outside_adoption
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.models import Initiative
@@ -83,7 +83,9 @@ def adopt_budget(session: Session, actor: Actor, year: int, funded_initiatives: 
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.save_draft(session, actor=actor, budget=row, version=version(), amounts=amounts)
     day = find_day_without_meeting(session, date(year - 1, 11, 25))
-    outside.record_external_adoption(session, actor=actor, budget=row, version=version(), day=day, reference="§ 39")
+    outside_adoption.record_external_adoption(
+        session, actor=actor, budget=row, version=version(), day=day, reference="§ 39"
+    )
 
 
 def _list_sie_records(index: int, year: int) -> Iterator[str]:

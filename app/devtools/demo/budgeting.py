@@ -18,7 +18,7 @@ from app.finance.budget.domain.plan import YEAR_OFFSETS, Amounts, BudgetItem
 from app.finance.budget.models import Budget, Consultation
 from app.finance.budget.services import consultation as consultation_services
 from app.finance.budget.services import contributions as contribution_services
-from app.finance.budget.services import outside, proposal
+from app.finance.budget.services import outside_adoption, proposal
 from app.finance.ledger import queries as ledger_queries
 from app.funding.ledger.queries import build_initiative_activity
 from app.kernel.core import clock
@@ -153,7 +153,9 @@ class BudgetPlayer:
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
         day = find_day_without_meeting(self.session, day)
-        outside.record_external_adoption(self.session, budget=row, day=day, reference=reference, **self.budget_args)
+        outside_adoption.record_external_adoption(
+            self.session, budget=row, day=day, reference=reference, **self.budget_args
+        )
 
     def enter_state_contribution(self) -> None:
         for contribution in queries.list_shares_for_year(self.session, self.year):

@@ -16,7 +16,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjustments
 from app.funding.reports import services
-from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.domain.questions import Sheet
 from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock

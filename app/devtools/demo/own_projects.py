@@ -17,7 +17,7 @@ from app.funding.initiatives.domain import OwnAnswers, OwnDescription
 from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.services import describe_own_project
 from app.funding.reports import services
-from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.domain.questions import Sheet
 from app.funding.reports.queries import schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor

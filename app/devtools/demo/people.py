@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain.demonstration import LOGINS_CREATED_AT
 from app.association.accounts.domain.names import sort_key
 from app.association.accounts.models import Person, Totp, User
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.association.organisation.domain.bodies import ROLE_WORDS, BodyKind
 from app.association.organisation.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.devtools import seed_people
@@ -91,7 +91,9 @@ def is_empty(session: Session) -> bool:
 
 def replace_password(session: Session, password: str) -> None:
     """Give the demonstration's logins another password than the published one."""
-    session.execute(update(User).where(User.is_from_demonstration()).values(password_hash=strong.hasher.hash(password)))
+    session.execute(
+        update(User).where(User.is_from_demonstration()).values(password_hash=authentication.hasher.hash(password))
+    )
 
 
 def list_logins() -> list[tuple[str, str, str]]:
@@ -141,7 +143,7 @@ def load_association(session: Session) -> Cast:
         )
         for name, email in _REGISTRARS
     )
-    password_hash = strong.hasher.hash(seed_people.PASSWORD)
+    password_hash = authentication.hasher.hash(seed_people.PASSWORD)
     people: dict[str, Person] = {}
     for group, body, _ in _GROUPS:
         for seed in group:
@@ -189,7 +191,7 @@ def _add_login(session: Session, person: Person, seed: SeedPerson, password_hash
     session.add(
         Totp(
             user_id=user.id,
-            secret=strong.encrypt_secret(seed_people.APP_SECRET),
+            secret=authentication.encrypt_secret(seed_people.APP_SECRET),
             created_at=FOUNDED,
             confirmed_at=FOUNDED,
         )

@@ -10,7 +10,7 @@ from app.devtools.demo import frozen_on
 from app.funding.figures.domain.goals import meets_target
 from app.funding.preparation.queries import list_groups
 from app.funding.reports import services
-from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.domain.questions import Sheet
 from app.funding.reports.queries import access, schedules
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.actor import Actor

@@ -9,7 +9,7 @@ from flask.cli import AppGroup
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books import documents
-from app.finance.books.domain import charts, checks, outcome
+from app.finance.books.domain import charts_of_accounts, checks, outcome
 from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile
 from app.finance.books.domain.lines import all_lines
 from app.finance.books.domain.states import CHART_LABELS
@@ -39,9 +39,9 @@ def read(file: IO[bytes], *, as_json: bool) -> None:
 
 def _suggest_placements(parsed: ParsedFile, accounts: Balances) -> dict[str, outcome.LinePlacement]:
     """Map each account to the report line that is suggested for it."""
-    chart, lines = charts.detect_chart(parsed), all_lines()
+    chart, lines = charts_of_accounts.detect_chart(parsed), all_lines()
     keys = accounts.opening | accounts.amounts
-    return {key: outcome.LinePlacement(charts.suggest_line(parsed, chart, key, lines)) for key in keys}
+    return {key: outcome.LinePlacement(charts_of_accounts.suggest_line(parsed, chart, key, lines)) for key in keys}
 
 
 def _compute_year_result(parsed: ParsedFile, year: Balances) -> int:
@@ -65,7 +65,7 @@ def _file_as_json(parsed: ParsedFile) -> dict[str, Any]:
         "encoding": parsed.encoding,
         "company": parsed.company,
         "organisation_number": parsed.organisation_number,
-        "chart": charts.detect_chart(parsed),
+        "chart": charts_of_accounts.detect_chart(parsed),
         "made_on": parsed.made_on,
         "booked_to": checks.estimate_end_date(parsed),
         "accounts": parsed.accounts,
@@ -115,7 +115,7 @@ def _year_as_json(parsed: ParsedFile, year: Balances) -> dict[str, Any]:
 def _format_text_report(parsed: ParsedFile) -> Iterator[str]:
     """Yield the lines of a plain-text summary of the parsed file."""
     yield from (f"{term}: {value}" for term, value in parsed.facts() if value)
-    yield f"Kontoplan: {CHART_LABELS[charts.detect_chart(parsed)]}"
+    yield f"Kontoplan: {CHART_LABELS[charts_of_accounts.detect_chart(parsed)]}"
     yield from parsed.remarks
     for index, year in _list_years_with_amounts(parsed):
         period_label = f"{year.starts_on}–{year.ends_on}" if year.ends_on else f"År {index}"

@@ -13,7 +13,7 @@ from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.fields.choices import SelectChoice
 from wtforms.validators import Optional, ValidationError
 
-from app.finance.books.domain import charts, checks
+from app.finance.books.domain import charts_of_accounts, checks
 from app.finance.books.domain.bookkeeping_file import dimension_of
 from app.finance.books.domain.lines import NOTE_SECTIONS, SECTION_LABELS, BookLine, StatementSection
 from app.finance.books.domain.outcome import CONTINGENCY_LABELS, Contingencies, LinePlacement
@@ -218,13 +218,13 @@ def build_placing_form(
     placed_keys = book.placed_keys
     for key in book.keys_to_place:
         placement, label = placements[key], parsed.format_label(key)
-        allowed_choices = [line_choices[line.key] for line in charts.list_allowed_lines(parsed, key, lines)]
+        allowed_choices = [line_choices[line.key] for line in charts_of_accounts.list_allowed_lines(parsed, key, lines)]
         choices = _build_line_choices(book, key, allowed_choices, is_placed=key in placed_keys)
         fields[_build_field_name("rad", key)] = SelectField(
             f"Rad för {label}", [Optional()], choices=choices, default=placement.line or "", widget=widget
         )
         section = lines[placement.line].section if placement.line else None
-        is_cost = StatementSection.COST in (section, charts.guess_section(parsed, book.chart, key))
+        is_cost = StatementSection.COST in (section, charts_of_accounts.guess_section(parsed, book.chart, key))
         if is_cost or placement.activity:
             row_choices = dict(activity_choices)
             name = suggest_project_name(parsed, key)

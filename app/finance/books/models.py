@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, LargeBinary, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
-from app.finance.books.domain import charts
+from app.finance.books.domain import charts_of_accounts
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection
 from app.finance.books.domain.outcome import format_period
@@ -103,7 +103,7 @@ class Book(Base):
 
     def own_line_section(self, key: str) -> StatementSection | None:
         """Return the section for a new line named after an account or object, if allowed."""
-        section = charts.guess_section(self.parsed, self.chart, key)
+        section = charts_of_accounts.guess_section(self.parsed, self.chart, key)
         return section if section in NOTE_SECTIONS and self.parsed.names.get(key) else None
 
     @property

@@ -20,7 +20,7 @@ from app.finance.activities.queries import (
     list_projects,
     read_activities,
 )
-from app.finance.books.domain import charts, checks
+from app.finance.books.domain import charts_of_accounts, checks
 from app.finance.books.domain.bookkeeping_file import Balances
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
@@ -414,7 +414,7 @@ def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[check
     return checks.list_opening_gaps_by_section(previous_outcome, db.require(current_outcome.opening))
 
 
-def list_placement_suggestions(session: Session, book: Book) -> list[charts.PlacementSuggestion]:
+def list_placement_suggestions(session: Session, book: Book) -> list[charts_of_accounts.PlacementSuggestion]:
     """Suggest moving accounts to lines that did not exist when they were placed.
 
     A placement that has been saved since, in any book, is deliberate and is not questioned.
@@ -424,20 +424,24 @@ def list_placement_suggestions(session: Session, book: Book) -> list[charts.Plac
 
 def find_books_to_review(
     session: Session, year: int, book_ids: Collection[int]
-) -> list[tuple[Book, list[charts.PlacementSuggestion]]]:
+) -> list[tuple[Book, list[charts_of_accounts.PlacementSuggestion]]]:
     """List the given books that have placement suggestions, each with its suggestions."""
     used_books = (placed for placed in _load_books_in_use(session, year - 1, year + 1) if placed.book.id in book_ids)
     suggestions_by_book = ((placed.book, _list_placement_suggestions(session, placed)) for placed in used_books)
     return [(book, book_suggestions) for book, book_suggestions in suggestions_by_book if book_suggestions]
 
 
-def _list_placement_suggestions(session: Session, placed_book: _PlacedBook) -> list[charts.PlacementSuggestion]:
+def _list_placement_suggestions(
+    session: Session, placed_book: _PlacedBook
+) -> list[charts_of_accounts.PlacementSuggestion]:
     """Suggest detail lines, except for placements that were reviewed in any book."""
     book = placed_book.book
     if book.places_reviewed:
         return []
     line_by_account = {key: place.line for key, place in placed_book.places.items() if place.line}
-    candidates = [*charts.suggest_detail_lines(book.parsed, book.chart, line_by_account, load_lines(session))]
+    candidates = [
+        *charts_of_accounts.suggest_detail_lines(book.parsed, book.chart, line_by_account, load_lines(session))
+    ]
     if not candidates:
         return []
     statement = (

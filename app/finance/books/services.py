@@ -15,7 +15,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, queries
-from app.finance.books.domain import charts, checks, outcome
+from app.finance.books.domain import charts_of_accounts, checks, outcome
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection, custom_line_key
 from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
@@ -91,7 +91,7 @@ def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
         packed=upload.packed,
         read_on=clock.today(),
         read_by=actor.name,
-        chart=_find_chart_of_similar_book(parsed, existing_books) or charts.detect_chart(parsed),
+        chart=_find_chart_of_similar_book(parsed, existing_books) or charts_of_accounts.detect_chart(parsed),
         dimension=next(iter(parsed.used_dimensions()), ""),
     )
     if existing_books and existing_books[0].dimension in parsed.used_dimensions():
@@ -105,7 +105,9 @@ def _find_chart_of_similar_book(parsed: ParsedFile, existing_books: list[Book]) 
     """Return the chart of a book in use with the same accounts, so placements carry over."""
     in_use = (book for book in existing_books if book.state is BookState.IN_USE)
     similar_books = (book for book in in_use if book.parsed.chart == parsed.chart)
-    return next((book.chart for book in similar_books if charts.shares_most_accounts(parsed, book.parsed)), None)
+    return next(
+        (book.chart for book in similar_books if charts_of_accounts.shares_most_accounts(parsed, book.parsed)), None
+    )
 
 
 def _repair_names(names: dict[str, str], existing_books: list[Book]) -> dict[str, str]:
@@ -242,7 +244,9 @@ def _resolve_placement(
         line = next(iter(_list_same_name_line_keys(session, name, section)), None) or add_line(
             session, actor=actor, name=name, section=section, activity=owner
         )
-    elif line and line not in {allowed_line.key for allowed_line in charts.list_allowed_lines(book.parsed, key, lines)}:
+    elif line and line not in {
+        allowed_line.key for allowed_line in charts_of_accounts.list_allowed_lines(book.parsed, key, lines)
+    }:
         raise DomainError("books.wrong_line", key=book.parsed.format_label(key))
     set_direction(session, activity, line)
     return outcome.LinePlacement(line, activity)

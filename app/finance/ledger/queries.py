@@ -18,10 +18,10 @@ from app.finance.budget import queries as budget
 from app.finance.budget.domain.analysis import Equity
 from app.finance.budget.domain.contribution_shares import EntryKind
 from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan, is_contribution
-from app.finance.ledger.domain import year_end
+from app.finance.ledger.domain import reconciliation
+from app.finance.ledger.domain.budget_follow_up import Pace
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart, drop_missing_equity
 from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
-from app.finance.ledger.domain.pace import Pace
 from app.finance.ledger.domain.rows import LedgerRow, budget_entries, find_possible_duplicates, group_rows
 from app.finance.ledger.domain.year_summary import Standing, compute_equity_limit
 from app.funding.figures.domain.exhibits import Chart
@@ -193,11 +193,11 @@ def read_cost_entries(session: Session, year: int) -> list[Entry]:
     return add_line_facts(session, entries, lambda entry: (entry.covers_to or last_day) >= last_day)
 
 
-def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
+def reconcile(session: Session, booked: BookOutcome) -> reconciliation.Reconciliation:
     """Compare each initiative's booked cost with its payments and reports (rule PAID)."""
     if booked.whole_year:
-        return year_end.reconcile(booked, read_cost_entries(session, booked.year))
-    return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))
+        return reconciliation.reconcile(booked, read_cost_entries(session, booked.year))
+    return reconciliation.reconcile(booked, funding.read_entries(session, [booked.year]))
 
 
 def list_possible_duplicates(
@@ -209,16 +209,16 @@ def list_possible_duplicates(
     return find_possible_duplicates(group_rows(entries, plan.lines))
 
 
-def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
+def list_accruals(session: Session, year: int) -> list[reconciliation.Accrual]:
     """List the grants' balances at a year's end. Those that were even before it began need no accounts loaded."""
     entries = funding.read_entries(session)
-    ids = {accrual.activity.initiative_id for accrual in year_end.list_accruals(year, entries)}
+    ids = {accrual.activity.initiative_id for accrual in reconciliation.list_accruals(year, entries)}
     ids.update(initiative.id for initiative in map_possibly_owing(session))
     for entry in entries:
         if entry.stage is Stage.PAID and entry.activity and entry.day and entry.day.year > year:
             ids.add(entry.activity.initiative_id)
     entries = [entry for entry in entries if entry.activity and entry.activity.initiative_id in ids]
-    return list(year_end.list_accruals(year, add_line_facts(session, entries, lambda entry: entry.year <= year)))
+    return list(reconciliation.list_accruals(year, add_line_facts(session, entries, lambda entry: entry.year <= year)))
 
 
 def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:

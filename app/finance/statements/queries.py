@@ -15,21 +15,22 @@ from app.finance.budget.domain import ended_projects
 from app.finance.budget.domain.analysis import list_grant_shortfalls
 from app.finance.budget.domain.plan import BudgetPlan
 from app.finance.ledger import queries as ledger
+from app.finance.ledger.domain.budget_follow_up import map_grants_for_books
 from app.finance.ledger.domain.history import OVERVIEW_YEARS, build_history_chart
-from app.finance.ledger.domain.pace import map_grants_for_books
 from app.finance.ledger.domain.rows import budget_entries
 from app.finance.statements.domain import (
-    accounts,
     balance_requirement,
     balance_sheet,
+    budget_comparison,
+    cash_flow,
     checks,
-    directions,
-    fields,
+    cost_breakdown,
     income_statement,
     notes,
-    operations,
 )
-from app.finance.statements.domain.accounts import Books
+from app.finance.statements.domain import prose_fields as field_rules
+from app.finance.statements.domain.budget_comparison import Expected
+from app.finance.statements.domain.cash_flow import Books
 from app.finance.statements.domain.initiatives import (
     Participation,
     PreviousParticipation,
@@ -37,7 +38,6 @@ from app.finance.statements.domain.initiatives import (
     build_annex,
     list_incomplete_reports,
 )
-from app.finance.statements.domain.operations import Expected
 from app.finance.statements.domain.tables import (
     EXHIBITS,
     Exhibit,
@@ -47,9 +47,9 @@ from app.finance.statements.domain.tables import (
     PaperKind,
     Statements,
 )
-from app.funding.figures.domain.display import is_small
 from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.figures.domain.prose import ProseField
+from app.funding.figures.domain.small_groups import is_small
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain.entries import Ledger, Stage
 from app.funding.ledger.queries import build_initiative_activity, read_entries
@@ -85,8 +85,8 @@ def build_statements(
     annex_parts = build_annex(participation, cost.sentence if cost else "")
     undescribed = {build_initiative_activity(row): row.id for row in initiatives if not row.is_described}
     prose_fields = [
-        *fields.build_participation_fields(participation),
-        *directions.build_fields(money_statements.fields, cost),
+        *field_rules.build_participation_fields(participation),
+        *cost_breakdown.build_fields(money_statements.fields, cost),
     ]
     annex = {"initiatives": annex_parts} if annex_parts else {}
     return replace(
@@ -96,7 +96,7 @@ def build_statements(
         fields={**money_statements.fields, **_index_by_name(*prose_fields)},
         lacks=(
             *money_statements.lacks,
-            *(directions.list_undescribed(year_books.now, undescribed) if year_books else ()),
+            *(cost_breakdown.list_undescribed(year_books.now, undescribed) if year_books else ()),
             *(list_incomplete_reports(participation, year_books.now.ends_on) if year_books else ()),
         ),
         attended=participation.attended,
@@ -162,24 +162,26 @@ def build_money_statements(
     if year_books and is_annual and overview:
         years = books.map_key_figures_by_year(session, range(year, year - OVERVIEW_YEARS, -1))
         history = build_history_chart(years.values())
-        exhibits["overview"] = (operations.build_overview_table([*years.values()]), *filter(None, [history]))
+        exhibits["overview"] = (budget_comparison.build_overview_table([*years.values()]), *filter(None, [history]))
     statements = Statements(kind, year, {key: exhibits[key] for key in EXHIBITS[kind] if key in exhibits})
     lines = books.load_lines(session)
-    prose_fields = [*fields.build_book_fields(statements.tables, None if is_annual else _build_same_period(year_books))]
-    prose_fields += fields.build_expected_fields("Budget", budgeted.operations(lines) if budgeted else {})
+    prose_fields = [
+        *field_rules.build_book_fields(statements.tables, None if is_annual else _build_same_period(year_books))
+    ]
+    prose_fields += field_rules.build_expected_fields("Budget", budgeted.operations(lines) if budgeted else {})
     if is_annual:
-        prose_fields += fields.build_annual_report_fields(statements.tables)
+        prose_fields += field_rules.build_annual_report_fields(statements.tables)
     else:
         period = f"1 januari–{format_day(year_books.now.ends_on)}" if year_books else None
         prose_fields.append(ProseField("period", "Tiden som rapporten gäller", period))
-        prose_fields += fields.build_expected_fields("Prognos", forecast.operations(lines) if forecast else {})
+        prose_fields += field_rules.build_expected_fields("Prognos", forecast.operations(lines) if forecast else {})
     faults: tuple[FailedCheck, ...] = ()
     if year_books:
         faults = (*_run_checks(session, year_books, statements.tables, signed), *_check_placements(session, year_books))
     return replace(
         statements,
         exhibits={key: tuple(map(_prepare_for_print, parts)) for key, parts in statements.exhibits.items()},
-        fields=_index_by_name(*fields.build_year_fields(year), *prose_fields),
+        fields=_index_by_name(*field_rules.build_year_fields(year), *prose_fields),
         faults=tuple(sorted(faults, key=lambda check: not check.stops)),
         balance_days=balance_days,
         lacks=(
@@ -196,7 +198,7 @@ def _build_same_period(year_books: Books | None) -> list[Table]:
     if not (year_books and year_books.same_period):
         return []
     earlier = Books(year_books.same_period, None, year_books.lines)
-    return [income_statement.build_table(earlier), operations.build_operating_table(earlier, None, None)]
+    return [income_statement.build_table(earlier), budget_comparison.build_operating_table(earlier, None, None)]
 
 
 def _prepare_for_print(exhibit: Exhibit) -> Exhibit:
@@ -270,7 +272,7 @@ def _build_forecast(session: Session, plan: BudgetPlan, books: Books | None) -> 
     sources, as_of = ledger.Sources.read(session, plan.year), books.now.ends_on if books else None
     outlook = (sources.with_estimates_from(as_of) if as_of else sources).outlook(plan.year, as_of, plan=plan)
     entries = [entry for entry in outlook.ledger.entries if entry.stage is Stage.FORECAST]
-    remark = operations.describe_unforecast(outlook.rows) if books else ""
+    remark = budget_comparison.describe_unforecast(outlook.rows) if books else ""
     return Expected(f"Prognos {plan.year}", entries, f"/ekonomi/{plan.year}", remark)
 
 
@@ -280,17 +282,20 @@ def _build_exhibits(
     numbered_notes = notes.build_notes(year_books)
     return {
         "balance_requirement": (balance_requirement.build_table(year_books),),
-        "operating": (operations.build_operating_table(year_books, planned, forecast),),
-        "investments": (accounts.build_investments(year_books),),
+        "operating": (budget_comparison.build_operating_table(year_books, planned, forecast),),
+        "investments": (cash_flow.build_investments(year_books),),
         "income_statement": (
             notes.add_references(income_statement.build_table(year_books, planned, forecast), numbered_notes),
         ),
         "balance_sheet": (notes.add_references(balance_sheet.build_table(year_books, contingencies), numbered_notes),),
-        "cash_flow": (notes.add_references(accounts.build_cash_flow(year_books), numbered_notes),),
+        "cash_flow": (notes.add_references(cash_flow.build_cash_flow(year_books), numbered_notes),),
         "notes": numbered_notes,
         "costs": (
-            operations.build_costs_chart(year_books, planned, forecast),
-            *filter(None, [directions.build_table(year_books), operations.build_project_results_table(year_books)]),
+            budget_comparison.build_costs_chart(year_books, planned, forecast),
+            *filter(
+                None,
+                [cost_breakdown.build_table(year_books), budget_comparison.build_project_results_table(year_books)],
+            ),
         ),
     }
 
@@ -387,11 +392,11 @@ def _list_initiatives(session: Session, year: int, as_of: date) -> list[Initiati
 
 def _find_participant_cost(
     year_books: Books | None, initiatives: Sequence[Initiative], participation: Participation
-) -> directions.ParticipantCost | None:
+) -> cost_breakdown.ParticipantCost | None:
     lines = participation.results.lines  # a hidden count is None, and is somebody
     counted = {key for key, line in lines.items() if line["participants"] != 0 or line["volume"] != 0}
     activities = [build_initiative_activity(initiative) for initiative in initiatives if initiative.id in counted]
-    return directions.find_participant_cost(year_books.now, activities) if year_books else None
+    return cost_breakdown.find_participant_cost(year_books.now, activities) if year_books else None
 
 
 def _build_reported_initiative(
@@ -458,7 +463,7 @@ def _build_plan_statements(session: Session, year: int) -> Statements:
         exhibits = {
             # The front page says whether it is adopted; the table stays as it was frozen.
             "budget": (plan.table if plan.adopted else replace(plan.table, remark=""),),
-            "planned": (operations.describe_planned_funds(years),),
+            "planned": (budget_comparison.describe_planned_funds(years),),
         }
         ore = years[year].operations(plan.lines)
         shortfalls = list_grant_shortfalls(plan, ledger.map_committed_by_item(session, year))
@@ -475,6 +480,8 @@ def _build_plan_statements(session: Session, year: int) -> Statements:
     else:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
         missing_inputs.append(MissingInput(text, f"/bidrag/{year}", stops=False))
-    prose_fields = _index_by_name(*fields.build_year_fields(year), *fields.build_expected_fields("Budget", ore))
+    prose_fields = _index_by_name(
+        *field_rules.build_year_fields(year), *field_rules.build_expected_fields("Budget", ore)
+    )
     statements = Statements(PaperKind.PLAN, year, exhibits, prose_fields, lacks=tuple(missing_inputs))
     return replace(statements, faults=tuple(checks.check_sums(statements.tables)))

@@ -3,10 +3,10 @@
 from flask import Blueprint, render_template, request
 
 from app.finance.budget.queries import require_budget_year
-from app.finance.ledger.domain.year_end import build_accruals_table
+from app.finance.ledger.domain.reconciliation import build_accruals_table
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements import queries
-from app.finance.statements.domain import operations
+from app.finance.statements.domain import budget_comparison
 from app.finance.statements.domain.tables import SEE_STATEMENTS, PaperKind, Statements
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_workbook
@@ -40,7 +40,9 @@ def year(year: int) -> ViewResponse:
 def accounts(year: int, key: str) -> ViewResponse:
     """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
     books = queries.find_books_ending_on(db.session(), require_budget_year(year), request.args.get("till", ""))
-    accounts_table = operations.build_accounts_table(db.or_404(books), db.or_404(operations.AMOUNTS.get(key)))
+    accounts_table = budget_comparison.build_accounts_table(
+        db.or_404(books), db.or_404(budget_comparison.AMOUNTS.get(key))
+    )
     return render_template("finance/statements/behind.html", year=year, accounts=accounts_table)
 
 

@@ -6,7 +6,7 @@ from flask import Blueprint, abort, render_template
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.organisation.domain.bodies import ROLE_WORDS
 from app.funding.approvers import notifications, queries, services
 from app.funding.approvers.domain import Approver

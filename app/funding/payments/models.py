@@ -11,7 +11,7 @@ from app.documents.files.models import FileVersion
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain.account import Key
-from app.funding.payments.domain.claim_years import follow_repayments
+from app.funding.payments.domain.repayment_claims import follow_repayments
 from app.funding.payments.domain.requests import KIND_WORDS, STATE_TAGS, PaymentKind, RequestState
 from app.funding.payments.domain.vat import format_with_vat
 from app.kernel.core.money import format_kronor, sum_by_key

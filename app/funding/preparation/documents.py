@@ -37,7 +37,7 @@ from app.funding.preparation.domain import (
 from app.funding.preparation.models import GroupPoint
 from app.funding.preparation.queries import group_meetings as meeting_queries
 from app.funding.preparation.queries import summonses as summons_queries
-from app.funding.reports.queries.so_far import describe_results_so_far
+from app.funding.reports.queries.running_results import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.documents import (
     format_amounts_by_year,

@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, Any
 from app.association.organisation.domain.letterhead import Letterhead, build_letterhead
 from app.documents.word import parse_prose
 from app.funding.figures.domain import measures
-from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.goals import THINGS, VERDICT_WORDS, GoalVerdict, JudgedGoal, describe_goals_reached
 from app.funding.figures.domain.measures import BreakdownChoice, FigureCount, Listing, Measure
 from app.funding.figures.domain.secrecy import mask_names
+from app.funding.figures.domain.small_groups import HIDDEN, format_count
 from app.funding.initiatives.queries import describe_owners
 from app.funding.ledger.domain.entries import Ledger
 from app.funding.ledger.domain.entries import Measure as MoneyMeasure
 from app.funding.ledger.queries import build_initiative_activity
+from app.funding.reports.domain.questions import Sheet, list_report_warnings, sum_unused
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
-from app.funding.reports.domain.sheet import Sheet, list_report_warnings, sum_unused
 from app.funding.reports.queries.results import InitiativeYear, Situation
 from app.funding.reports.queries.schedules import Schedule
 from app.kernel.core import clock

@@ -7,7 +7,7 @@ from wtforms import Field, RadioField, SelectField
 from wtforms.validators import Optional
 
 from app.funding.reports.domain.acceptance import CostQuestion, Line, Refusal, name_amount_field, name_reason_field
-from app.funding.reports.domain.sheet import AnswerType, Question, Sheet
+from app.funding.reports.domain.questions import AnswerType, Question, Sheet
 from app.kernel.http.forms import (
     DateField,
     EditForm,

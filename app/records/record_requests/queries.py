@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, contains_eager, selectinload
 from app.association.register import queries as register
 from app.association.register.models import Case, Record, RecordFile
 from app.decisions.delegated import queries as delegated
-from app.decisions.matters.queries.between import map_corrections
+from app.decisions.matters.queries.between_meetings import map_corrections
 from app.kernel.core import clock
 from app.kernel.database import db, text_search
 from app.kernel.database.audit_log import AuditEntry

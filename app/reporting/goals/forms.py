@@ -18,7 +18,7 @@ from app.kernel.http.forms import (
     WholeNumberField,
     coerce_id,
 )
-from app.reporting.goals.domain import gender, goals
+from app.reporting.goals.domain import gender_index, goals
 from app.reporting.goals.domain.examples import PARTS
 
 _PROSE_LIMIT = 20_000  # characters
@@ -161,7 +161,7 @@ class MeasureForm(EditForm):
     def validate(self, extra_validators: Any = None) -> bool:
         """Also reject percentages, which a whole-number field would accept (rule SHARE)."""
         is_valid = bool(super().validate(extra_validators))
-        for field in (self[name] for name in gender.COUNT_FIELDS):
+        for field in (self[name] for name in gender_index.COUNT_FIELDS):
             if any(sign in "".join(field.raw_data or ()).lower() for sign in ("%", "procent")):
                 field.errors, is_valid = ["Skriv antal personer. Procenten räknas fram."], False
         return is_valid
@@ -170,7 +170,7 @@ class MeasureForm(EditForm):
     def service_kwargs(self) -> dict[str, Any]:
         """The form's values, with the counts collected under ``numbers``."""
         kwargs = super().service_kwargs
-        numbers = {name: kwargs.pop(name) for name in gender.COUNT_FIELDS}
+        numbers = {name: kwargs.pop(name) for name in gender_index.COUNT_FIELDS}
         return kwargs | {"numbers": numbers}
 
 

@@ -19,7 +19,7 @@ from app.finance.books.domain.lines import INDIVIDUAL, StatementSection
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
-from app.funding.figures.domain import display, prose, secrecy, snapshots
+from app.funding.figures.domain import prose, secrecy, small_groups, snapshots
 from app.funding.figures.domain.exhibits import Chapter, Picture, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
 from app.funding.figures.domain.measures import Gender
@@ -37,7 +37,7 @@ from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text.swedish import join_words
 from app.reporting.goals import models
-from app.reporting.goals.domain import DOCUMENT_LABELS, GoalDocument, equivalents, gender, goals
+from app.reporting.goals.domain import DOCUMENT_LABELS, GoalDocument, equivalents, gender_index, goals
 from app.reporting.goals.domain import chapters as chapter_rules
 from app.reporting.goals.domain.examples import CHAIRS, ExampleState
 from app.reporting.goals.domain.goals import SURVEY_PREFIX, Area, Reading, Yardstick
@@ -119,7 +119,7 @@ class Sources:
 
     @property
     def _indexes_participants(self) -> bool:
-        gender_sources = (gender.SOURCES.get(measure.source) for measure in self.plan.measures)
+        gender_sources = (gender_index.SOURCES.get(measure.source) for measure in self.plan.measures)
         return any(source and source.origin == goals.REPORTS for source in gender_sources)
 
     @property
@@ -171,25 +171,25 @@ class Sources:
         return [row for row in list_examples(self.session, self.year) if row.state is ExampleState.PASSED]
 
     @cached_property
-    def measures(self) -> list[gender.GenderComparison]:
+    def measures(self) -> list[gender_index.GenderComparison]:
         """The computed gender measures."""
         return [self._compare_genders(measure) for measure in self.plan.measures]
 
-    def _compare_genders(self, measure: models.GenderMeasure) -> gender.GenderComparison:
-        source = gender.SOURCES.get(measure.source)
+    def _compare_genders(self, measure: models.GenderMeasure) -> gender_index.GenderComparison:
+        source = gender_index.SOURCES.get(measure.source)
         if source and source.origin == goals.REPORTS and self.participants:
             return self.participants.compare_genders(measure.name, measure.source)
-        return gender.compare_genders(measure.name, measure.source, self._find_gender_counts(measure), self.least)
+        return gender_index.compare_genders(measure.name, measure.source, self._find_gender_counts(measure), self.least)
 
-    def _find_gender_counts(self, measure: models.GenderMeasure) -> gender.Pair | None:
+    def _find_gender_counts(self, measure: models.GenderMeasure) -> gender_index.Pair | None:
         """Return a measure's counts: entered by hand, or from a survey."""
         if measure.women is not None:
-            return None if self.as_of else db.from_row(gender.Pair, measure)
+            return None if self.as_of else db.from_row(gender_index.Pair, measure)
         if figure := self.key_figures.get(measure.source):
             women, men = (figure.genders.get(each_gender) for each_gender in (Gender.WOMEN, Gender.MEN))
             if women and men:
-                return gender.Pair(women.part, men.part, women.whole, men.whole)
-            return gender.Pair(0, 0, hidden=None in figure.genders.values())
+                return gender_index.Pair(women.part, men.part, women.whole, men.whole)
+            return gender_index.Pair(0, 0, hidden=None in figure.genders.values())
         return None
 
     def readings(self) -> dict[str, Reading]:
@@ -223,7 +223,7 @@ class Sources:
                 return replace(goals.TOO_FEW, of=question_text)
             numbers = share.part, share.whole
             return Reading(
-                display.format_share(*numbers, "svarande"), *numbers, early=bool(self.as_of), of=question_text
+                small_groups.format_share(*numbers, "svarande"), *numbers, early=bool(self.as_of), of=question_text
             )
 
         return {key: to_reading(key_figure) for key, key_figure in self.key_figures.items()}
@@ -242,7 +242,7 @@ class Sources:
             part, whole = whole_kronor(part), whole_kronor(whole)
             if whole <= 0:
                 return goals.NO_READING
-            return Reading(display.format_share(part, whole, f"kr i {whole_label}"), part, whole)
+            return Reading(small_groups.format_share(part, whole, f"kr i {whole_label}"), part, whole)
 
         individual = sum(row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL)
         readings = {
@@ -258,7 +258,7 @@ class Sources:
             used, allowed = (
                 whole_kronor(outlook.ledger.total(measure, self.year)) for measure in (Measure.BOOKED, Measure.BUDGET)
             )
-            words = f"{display.format_count(used)} kr mot budgetens {display.format_count(allowed)} kr"
+            words = f"{small_groups.format_count(used)} kr mot budgetens {small_groups.format_count(allowed)} kr"
             words += ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
             readings["budget"] = Reading(words, int(used <= allowed))
         return {key: replace(reading, early=not booked.whole_year) for key, reading in readings.items()}
@@ -272,7 +272,7 @@ class Sources:
         months = {key: counts for key, counts in self.equivalents[0].items() if key[2:] <= last_month}
         trend = equivalents.compute_trend_reading(months, list_kommun_names(self.session), self.year)
         return {
-            "index": replace(gender.compute_index(self.measures), early=is_index_early),
+            "index": replace(gender_index.compute_index(self.measures), early=is_index_early),
             "examples": goals.AT_YEAR_END
             if self.as_of
             else Reading(str(example_count), example_count, early=self.runs),
@@ -346,11 +346,11 @@ def _deserialize_goal(stored: dict[str, Any]) -> JudgedGoal:
     return JudgedGoal(**{**stored, "verdict": GoalVerdict(stored["verdict"])})
 
 
-def load_gender_measures(session: Session, goal_year: GoalYear) -> list[gender.GenderComparison]:
+def load_gender_measures(session: Session, goal_year: GoalYear) -> list[gender_index.GenderComparison]:
     """Return the gender index measures: frozen if final, otherwise computed."""
     if goal_year.final_at is None:
         return Sources(session, goal_year).measures
-    return [gender.GenderComparison(**stored) for stored in json.loads(goal_year.frozen)["measures"]]
+    return [gender_index.GenderComparison(**stored) for stored in json.loads(goal_year.frozen)["measures"]]
 
 
 def build_goals_table(session: Session, year: int, *, results: bool, as_of: date | None = None) -> Table | None:

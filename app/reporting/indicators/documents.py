@@ -6,9 +6,9 @@ from functools import cache, partial
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, build_count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
+from app.funding.figures.domain.small_groups import format_count
 from app.funding.initiatives.queries import names as name_queries
 from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_initiative

@@ -4,7 +4,7 @@ from flask import Flask
 from sqlalchemy.orm import Session
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.devtools.demo.people import FOUNDED
 from app.devtools.seed_people import APP_SECRET
 from app.kernel.core import clock as kernel_clock
@@ -22,4 +22,6 @@ def test_demo_code_prints_the_current_code_only_in_the_demo(app: Flask, db_sessi
     make_user(db_session).created_at = FOUNDED
     db_session.commit()
     printed = app.test_cli_runner().invoke(args=["demo-code"])
-    assert printed.output.strip() == strong.compute_totp_code(APP_SECRET, compute_totp_counter(kernel_clock.now()))
+    assert printed.output.strip() == authentication.compute_totp_code(
+        APP_SECRET, compute_totp_counter(kernel_clock.now())
+    )

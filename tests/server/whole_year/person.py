@@ -10,7 +10,7 @@ from urllib.parse import urljoin
 from lxml.html import HtmlElement
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services.strong import compute_totp_code
+from app.association.accounts.services.authentication import compute_totp_code
 from app.kernel.core.clock import now
 from tests.server.whole_year.installation import Installation
 from tests.support.html_client import Page, form_values

@@ -8,7 +8,7 @@ from pathlib import Path
 from urllib.parse import urljoin, urlsplit
 
 from app.association.accounts import wiring
-from app.association.accounts.domain.outside import AttemptPurpose, Identity
+from app.association.accounts.domain.external_identities import AttemptPurpose, Identity
 from app.association.accounts.services import identities
 from app.config import ROOT
 from app.kernel.core import clock

@@ -13,7 +13,8 @@ from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
 from app.association.accounts.routes import pages
 from app.association.accounts.routes.login_pages import build_json_response, redirect_within_site
-from app.association.accounts.services import factors, passkeys, sessions
+from app.association.accounts.services import passkeys, sessions
+from app.association.accounts.services import second_factors as factor_services
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
@@ -115,7 +116,7 @@ def _get_onward_url() -> str:
 def begin_totp() -> ViewResponse:
     """Ask for the password, and make the secret of an authenticator app."""
     form = AppPasswordForm()
-    if form.run_on_submit(factors.begin_totp):
+    if form.run_on_submit(factor_services.begin_totp):
         return redirect_to("accounts.confirm_totp", next=request.args.get("next"))
     return form.render("association/accounts/totp_begin.html")
 
@@ -127,7 +128,7 @@ def confirm_totp() -> ViewResponse:
     form = AppCodeForm()
     try:
         if form.validate_on_submit():
-            codes = form.run_for_result(factors.confirm_totp, actor=require_actor(), code=form.code.data or "")
+            codes = form.run_for_result(factor_services.confirm_totp, actor=require_actor(), code=form.code.data or "")
             if codes is not None:
                 return _show_recovery_codes_or_redirect("Autentiseringsappen är tillagd.", codes)
         return _render_totp_confirmation(form)
@@ -137,8 +138,8 @@ def confirm_totp() -> ViewResponse:
 
 def _render_totp_confirmation(form: AppCodeForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    secret = factors.get_unconfirmed_secret(session, actor=actor)
-    key = factors.build_app_key(session, secret, queries.get_user(session, actor.user_id).email)
+    secret = factor_services.get_unconfirmed_secret(session, actor=actor)
+    key = factor_services.build_app_key(session, secret, queries.get_user(session, actor.user_id).email)
     return form.render("association/accounts/totp_confirm.html", key=key)
 
 
@@ -158,7 +159,7 @@ def _show_recovery_codes_or_redirect(message: str, codes: list[str]) -> ViewResp
 def remove_totp() -> ViewResponse:
     """Ask for password and a factor, and remove the authenticator app."""
     form = FactorForm()
-    if form.run_on_submit(factors.remove_totp):
+    if form.run_on_submit(factor_services.remove_totp):
         return flash_and_redirect("Autentiseringsappen är borttagen.", "accounts.second_factors")
     return _render_factor_confirmation(form, "totp")
 
@@ -167,9 +168,9 @@ def remove_totp() -> ViewResponse:
 @requires(OWN_ACCOUNT)
 def remove_passkey(passkey_id: int) -> ViewResponse:
     """Ask for password and a factor, and remove one of one's passkeys."""
-    passkey = factors.get_own_passkey(db.session(), require_actor(), passkey_id)
+    passkey = factor_services.get_own_passkey(db.session(), require_actor(), passkey_id)
     name, form = passkey.name, FactorForm()
-    if form.run_on_submit(factors.remove_passkey, passkey_id=passkey_id):
+    if form.run_on_submit(factor_services.remove_passkey, passkey_id=passkey_id):
         return flash_and_redirect(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
     return _render_factor_confirmation(form, "passkey", name)
 
@@ -180,7 +181,7 @@ def renew_recovery_codes() -> ViewResponse:
     """Ask for password and a factor, and show new recovery codes, this once."""
     form = FactorForm()
     if form.validate_on_submit() and (
-        codes := form.run_for_result(factors.renew_recovery_codes, actor=require_actor(), **form.credentials)
+        codes := form.run_for_result(factor_services.renew_recovery_codes, actor=require_actor(), **form.credentials)
     ):
         return _show_recovery_codes_or_redirect("Du har nya reservkoder. De gamla gäller inte längre.", codes)
     return _render_factor_confirmation(form, "codes")
@@ -202,7 +203,7 @@ def add_passkey() -> ViewResponse:
     """Register the passkey that the browser creates; needs JavaScript."""
     form = PasskeyForm()
     if form.validate_on_submit():
-        codes = form.run_for_result(factors.add_passkey, actor=require_actor(), **form.service_kwargs)
+        codes = form.run_for_result(factor_services.add_passkey, actor=require_actor(), **form.service_kwargs)
         if codes is not None:
             return _show_recovery_codes_or_redirect("Passnyckeln är tillagd.", codes)
     return form.render("association/accounts/passkey_add.html", onward=_get_onward_url())
@@ -234,7 +235,7 @@ def reset_second_factor(person_id: int) -> ViewResponse:
     """Confirm and then remove a person's second factors."""
     person = queries.get_person(db.session(), person_id)
     form = Form()
-    if form.run_on_submit(factors.reset_second_factor, person_id=person_id):
+    if form.run_on_submit(factor_services.reset_second_factor, person_id=person_id):
         message = f"Tvåstegsinloggningen för {person.name} är återställd."
         return flash_and_redirect(message, "accounts.person", person_id=person_id)
     return form.render("association/accounts/reset_factor.html", person=person)

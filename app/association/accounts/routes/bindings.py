@@ -6,13 +6,13 @@ from flask import g, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
+from app.association.accounts.domain.external_identities import AttemptPurpose
 from app.association.accounts.domain.login_limits import Purpose
-from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.domain.permissions import MANAGE_PEOPLE, OWN_ACCOUNT
 from app.association.accounts.forms import BindForm, InvitationForm, SecondStepForm
-from app.association.accounts.routes import pages, visits
+from app.association.accounts.routes import pages, provider_redirect
 from app.association.accounts.routes.login_pages import build_json_response
-from app.association.accounts.services import identities, link_binding, passkeys, providers, strong
+from app.association.accounts.services import authentication, identities, link_binding, passkeys, providers
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.actor import Actor
 from app.kernel.core.todo import Task
@@ -37,7 +37,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
         if not (
             "step" in request.form
             and form.validate_on_submit()
-            and form.run_service(strong.verify_second_factor, user, purpose=Purpose.LOGIN, **answer)
+            and form.run_service(authentication.verify_second_factor, user, purpose=Purpose.LOGIN, **answer)
         ):
             return form.render(
                 "association/accounts/bind_by_link.html",
@@ -46,7 +46,7 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
                 ask=url_for("accounts.ask_link_passkey", kind=kind, token=token),
             )
     target = sanitize_redirect_url(request.args.get("next"), "")
-    return visits.redirect_to_provider(provider_id, purpose, Continuation(target, link_token=token))
+    return provider_redirect.redirect_to_provider(provider_id, purpose, Continuation(target, link_token=token))
 
 
 @pages.post(f"{_BY_LINK}/fraga")
@@ -70,7 +70,9 @@ def bind_identity() -> ViewResponse:
         form.password.validators = ()
     if form.validate_on_submit() and form.run_service(identities.confirm_owner, g.login, **form.credentials):
         continuation = Continuation(url_for("accounts.account", _anchor="kopplingar"))
-        return visits.redirect_to_provider(form.provider_id.data, AttemptPurpose.ACCOUNT, continuation, user_id=user_id)
+        return provider_redirect.redirect_to_provider(
+            form.provider_id.data, AttemptPurpose.ACCOUNT, continuation, user_id=user_id
+        )
     return form.render(
         "association/accounts/bind.html",
         factors=queries.load_second_factors(db.session(), user_id),

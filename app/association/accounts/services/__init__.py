@@ -12,7 +12,7 @@ from app.association.accounts import notifications, queries
 from app.association.accounts.domain import login_limits
 from app.association.accounts.domain.names import normalize_email, sort_key
 from app.association.accounts.models import EntryLink, Invitation, Person, User
-from app.association.accounts.services import identities, quotas, strong
+from app.association.accounts.services import authentication, identities, quotas
 from app.association.accounts.services.sessions import (
     SecondStep,
     SignedInAs,
@@ -290,8 +290,8 @@ def use_invitation(session: Session, *, token: str, password: str, user_agent: s
     invitation = get_usable_invitation(session, token)
     user = invitation.user
     identities.refuse_closed_password(user)
-    user.password_hash = strong.hash_new_password(password, user.person, user.email)
-    strong.clear_password_failures(session, user)
+    user.password_hash = authentication.hash_new_password(password, user.person, user.email)
+    authentication.clear_password_failures(session, user)
     invitation.consumed_at = clock.now()
     revoke_all_sessions(session, user.id)
     sentence = "valde ett lösenord med sin inbjudan"
@@ -316,8 +316,8 @@ def ensure_login(session: Session, person: Person) -> User:
 def set_first_password(session: Session, person: Person, password: str) -> User:
     """Give a person who has no password a login with this one; waiting invitations end."""
     user = ensure_login(session, person)
-    user.password_hash = strong.hash_new_password(password, person, user.email)
-    strong.clear_password_failures(session, user)
+    user.password_hash = authentication.hash_new_password(password, person, user.email)
+    authentication.clear_password_failures(session, user)
     expire_invitations(session, user)
     return user
 

@@ -9,8 +9,8 @@ from cryptography.fernet import Fernet
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
+from app.association.accounts.domain.external_identities import ATTEMPT_LIFE, ATTEMPTS_PER_NETWORK, AttemptPurpose
 from app.association.accounts.domain.login_limits import hash_token
-from app.association.accounts.domain.outside import ATTEMPT_LIFE, ATTEMPTS_PER_NETWORK, AttemptPurpose
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.services import quotas
 from app.kernel.core import clock

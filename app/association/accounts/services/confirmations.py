@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, NoReturn
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import outside
+from app.association.accounts.domain import external_identities
 from app.association.accounts.domain.providers import Provider, ProviderKind
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.services import attempts
@@ -38,12 +38,16 @@ def request_confirmation(session: Session, actor: Actor, choice: str, bound_to: 
         raise DomainError("outside.not_bound")
     if not bound_to or shown_sha256 != bound_to:
         raise DomainError("outside.other_document")
-    text = outside.format_signing_statement(statement, bound_to)
-    raise outside.ConfirmationNeeded(providers[provider_id], bound_to, text)
+    text = external_identities.format_signing_statement(statement, bound_to)
+    raise external_identities.ConfirmationNeeded(providers[provider_id], bound_to, text)
 
 
 def store_pending_evidence(
-    session: Session, attempt: OutsideAttempt, provider: Provider, identity: outside.Identity, token: VerifiedToken
+    session: Session,
+    attempt: OutsideAttempt,
+    provider: Provider,
+    identity: external_identities.Identity,
+    token: VerifiedToken,
 ) -> None:
     """Check that the e-ID is the signer's, and keep its answer encrypted until signing."""
     _refuse_other_person(session, attempt, provider.issuer, identity.subject)
@@ -145,10 +149,10 @@ def _describe_evidence_problem(log_details: dict[str, Any]) -> str:
         )
         confirmed_at = datetime.fromisoformat(evidence["confirmed_at"])
         token = oidc.verify_token(provider, evidence["id_token"], evidence["key"], confirmed_at)
-        identity = outside.validate_claims(
+        identity = external_identities.validate_claims(
             provider,
             token.claims,
-            nonce=outside.compute_nonce(evidence["salt"], log_details["document_sha256"]),
+            nonce=external_identities.compute_nonce(evidence["salt"], log_details["document_sha256"]),
             begun_at=datetime.fromisoformat(evidence["begun_at"]),
         )
         return "" if identity.subject == evidence["subject"] else "gäller en annan person"

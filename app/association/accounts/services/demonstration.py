@@ -6,7 +6,7 @@ from app.association.accounts import queries
 from app.association.accounts.domain.demonstration import DIRECTOR, PUBLISHED_APP_SECRET
 from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import User
-from app.association.accounts.services import published_password, sessions, strong
+from app.association.accounts.services import authentication, published_password, sessions
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
@@ -52,4 +52,4 @@ def compute_code(factors: queries.SecondFactors) -> str:
     counter = compute_totp_counter(clock.now())
     if factors.totp.last_counter >= counter:  # a code works once, and the next one is accepted early
         counter += 1
-    return strong.compute_totp_code(PUBLISHED_APP_SECRET, counter)
+    return authentication.compute_totp_code(PUBLISHED_APP_SECRET, counter)

@@ -5,11 +5,11 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import notifications, queries
 from app.association.accounts.domain import names
+from app.association.accounts.domain.external_identities import AttemptPurpose, Identity
 from app.association.accounts.domain.login_limits import Purpose
-from app.association.accounts.domain.outside import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider, ProviderKind
 from app.association.accounts.models import EntryLink, Invitation, LoginSession, OutsideIdentity, PendingLogin, User
-from app.association.accounts.services import sessions, strong
+from app.association.accounts.services import authentication, sessions
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -33,11 +33,11 @@ def confirm_owner(session: Session, login: queries.OpenSession, *, password: str
     """Reauthenticate the user before another login method is added."""
     user = queries.get_user(session, login.user_id)
     if user.password_hash is not None:
-        strong.confirm_password(session, actor=sessions.build_actor(user), password=password)
+        authentication.confirm_password(session, actor=sessions.build_actor(user), password=password)
     elif not login.is_fresh(clock.now()):
         raise DomainError("outside.stale_login")
     if queries.has_second_factor(session, user.id):
-        strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
+        authentication.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
 
 
 def add_password(session: Session, *, login: queries.OpenSession, password: str) -> None:
@@ -48,7 +48,7 @@ def add_password(session: Session, *, login: queries.OpenSession, password: str)
     if not login.is_fresh(clock.now()):
         raise DomainError("outside.stale_login")
     refuse_closed_password(user)
-    user.password_hash = strong.hash_new_password(password, user.person, user.email)
+    user.password_hash = authentication.hash_new_password(password, user.person, user.email)
     sessions.record_audit(session, sessions.build_actor(user), user, "change_password", "valde ett lösenord")
 
 

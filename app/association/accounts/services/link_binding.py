@@ -3,7 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.domain.outside import AttemptPurpose, Identity
+from app.association.accounts.domain.external_identities import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider
 from app.association.accounts.models import OutsideIdentity, User
 from app.association.accounts.services import entry_links, identities, sessions

@@ -27,7 +27,7 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from joserfc import jwk, jws, jwt
 from joserfc.errors import InvalidKeyIdError, JoseError
 
-from app.association.accounts.domain.outside import CLOCK_SKEW
+from app.association.accounts.domain.external_identities import CLOCK_SKEW
 from app.association.accounts.domain.providers import Provider, is_secure_url
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError

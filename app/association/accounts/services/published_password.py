@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries
 from app.association.accounts.domain.demonstration import PUBLISHED_PASSWORD
 from app.association.accounts.models import User
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.config import COMMAND
 from app.kernel.core.app_state import get_state
 from app.kernel.core.settings import settings
@@ -32,7 +32,7 @@ def has_published_password(user: User) -> bool:
     """Verifying is slow on purpose, so the result is cached by hash. The demonstration's logins share one."""
     verdicts: dict[str | None, bool] = get_state(__name__, dict)
     if user.password_hash not in verdicts:
-        verdicts[user.password_hash] = strong.verify_password(user, PUBLISHED_PASSWORD)
+        verdicts[user.password_hash] = authentication.verify_password(user, PUBLISHED_PASSWORD)
     return verdicts[user.password_hash]
 
 

@@ -11,7 +11,7 @@ from app.association.accounts import queries
 from app.association.accounts.domain import login_limits, names, second_factors
 from app.association.accounts.domain.providers import ProviderKind
 from app.association.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
-from app.association.accounts.services import passkeys, strong
+from app.association.accounts.services import authentication, passkeys
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.kernel.core import clock
@@ -62,16 +62,16 @@ def login(
             login; ``accounts.too_many_failures`` after 5 tries per login or 20 per address, in a
             browser that the login has been opened with after 5 there; ``accounts.published_login``.
     """
-    if strong.is_barred(password):
+    if authentication.is_barred(password):
         raise DomainError("accounts.published_login", field="password")
     user = queries.find_user_by_email(session, email)
-    limits = strong.build_login_limits(names.normalize_email(email), address, user, browser)
-    strong.require_below_failure_limit(session, limits)
-    if not strong.verify_password(user, password) or user is None:
-        strong.record_failure(session, limits)
+    limits = authentication.build_login_limits(names.normalize_email(email), address, user, browser)
+    authentication.require_below_failure_limit(session, limits)
+    if not authentication.verify_password(user, password) or user is None:
+        authentication.record_failure(session, limits)
         raise DomainError("accounts.wrong_login")
-    strong.rehash_if_needed(user, password)
-    strong.clear_failures(session, limits)
+    authentication.rehash_if_needed(user, password)
+    authentication.clear_failures(session, limits)
     return open_session_or_second_step(session, user, user_agent=user_agent)
 
 
@@ -126,9 +126,9 @@ def finish_login(session: Session, *, token: str, user_agent: str, code: str = "
     """
     pending_login = get_pending_login(session, token)
     user = pending_login.user
-    method = strong.verify_second_factor(session, user, code, assertion, purpose=login_limits.Purpose.LOGIN)
+    method = authentication.verify_second_factor(session, user, code, assertion, purpose=login_limits.Purpose.LOGIN)
     pending_login.consumed_at = clock.now()
-    strong.clear_failures(session, strong.build_user_limits(user, "second-step"))
+    authentication.clear_failures(session, authentication.build_user_limits(user, "second-step"))
     if method == "recovery":
         sentence = "använde en reservkod för att logga in"
         record_audit(session, build_actor(user), user, "recovery_code", sentence)
@@ -195,8 +195,8 @@ def change_password(session: Session, *, actor: Actor, present: str, password: s
     Raises:
         DomainError: when the present one is wrong (field ``present``) or the new one is weak.
     """
-    user = strong.confirm_password(session, actor=actor, password=present, field="present")
-    user.password_hash = strong.hash_new_password(password, user.person, user.email)
+    user = authentication.confirm_password(session, actor=actor, password=present, field="present")
+    user.password_hash = authentication.hash_new_password(password, user.person, user.email)
     revoke_all_sessions(session, user.id, except_token=token)
     record_audit(session, actor, user, "change_password", "bytte sitt lösenord")
 

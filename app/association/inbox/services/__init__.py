@@ -10,7 +10,7 @@ from app.association.inbox.domain import Outcome
 from app.association.inbox.models import InboxMessage
 from app.association.register.domain.records import RecordFacts
 from app.association.saved_mail import services as saved_mail
-from app.association.saved_mail.queries.kinship import find_kinship
+from app.association.saved_mail.queries.related_records import find_kinship
 from app.documents.screening.services import delete_scan_unless_filed
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

@@ -20,7 +20,7 @@ from app.association.saved_mail import services
 from app.association.saved_mail.domain.cases import Candidate, CaseProposal, Lead, extract_our_numbers, propose_case
 from app.association.saved_mail.domain.proposals import Proposal
 from app.association.saved_mail.queries import list_name_matches
-from app.association.saved_mail.queries.kinship import Kinship, Tie, find_kinship
+from app.association.saved_mail.queries.related_records import Kinship, Tie, find_kinship
 from app.association.saved_mail.services.follow_ups import FollowUp, list_follow_ups
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db

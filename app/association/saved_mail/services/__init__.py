@@ -19,7 +19,7 @@ from app.association.register.services import marks as register_marks
 from app.association.register.services import records as register_records
 from app.association.saved_mail import domain, queries
 from app.association.saved_mail.domain import proposals
-from app.association.saved_mail.queries.kinship import Kinship, find_kinship
+from app.association.saved_mail.queries.related_records import Kinship, find_kinship
 from app.documents.files import services as files
 from app.documents.files.domain import EMAIL_ATTACHMENT_KIND, EMAIL_KIND, check_size, clean_filename, get_extension
 from app.kernel.core import clock

@@ -19,7 +19,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.matters.domain import QUORUM_INVARIANT, AppealOutcome, Doubt, DoubtKind, FindingKind, classify_appeal
 from app.decisions.matters.models import Appeal, DecisionFinding, SignedRuling
 from app.decisions.matters.queries import findings, list_applied, shared_paragraphs
-from app.decisions.matters.queries.between import map_corrections
+from app.decisions.matters.queries.between_meetings import map_corrections
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.kernel.database import db, memo
 from app.kernel.database.prepared_statements import Statement, prepared

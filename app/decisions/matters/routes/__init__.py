@@ -12,9 +12,9 @@ from app.decisions.delegated.domain import READ_DELEGATED
 from app.decisions.matters import queries
 from app.decisions.matters.domain import CONFIRM_RULING, READ_RULING, STATE_RULING
 from app.decisions.matters.forms import StateRulingForm
-from app.decisions.matters.queries.between import Note, list_notes
+from app.decisions.matters.queries.between_meetings import Note, list_notes
 from app.decisions.matters.services import audit, late_rulings, lifecycle
-from app.decisions.matters.services.between import find_undecided_matter
+from app.decisions.matters.services.between_meetings import find_undecided_matter
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error

@@ -14,7 +14,7 @@ from app.association.register.domain.rulings import FrameUse, MatterRuling, Matt
 from app.association.register.services import hooks as register_hooks
 from app.decisions.matters import queries
 from app.decisions.matters.queries.appeals import has_annulled_decision
-from app.decisions.matters.queries.between import describe_mentions, list_notes
+from app.decisions.matters.queries.between_meetings import describe_mentions, list_notes
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import memo

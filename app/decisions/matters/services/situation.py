@@ -8,9 +8,9 @@ from app.association.register.domain.matters import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage
 from app.association.register.services.hooks import find_funding_case
 from app.decisions.matters import queries
-from app.decisions.matters.queries import between, missing_rulings
+from app.decisions.matters.queries import between_meetings, missing_rulings
 from app.decisions.matters.services import lifecycle, ruling_corrections
-from app.decisions.matters.services.between import find_delegate_ruling
+from app.decisions.matters.services.between_meetings import find_delegate_ruling
 from app.decisions.matters.services.matter import Matter
 from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
@@ -137,7 +137,7 @@ class StoredSituation:
 
     @property
     def is_being_asked(self) -> bool:
-        return between.is_being_asked(self.matter.session, self.matter.case_id)
+        return between_meetings.is_being_asked(self.matter.session, self.matter.case_id)
 
     @property
     def submitted_on(self) -> date | None:

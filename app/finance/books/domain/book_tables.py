@@ -14,8 +14,8 @@ from app.finance.books.domain.lines import (
     line_url_slug,
 )
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, format_period, whole_kronor
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table, Unit
+from app.funding.figures.domain.small_groups import format_count
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import format_day
 

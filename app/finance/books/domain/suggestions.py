@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from app.finance.books.domain import charts
+from app.finance.books.domain import charts_of_accounts
 from app.finance.books.domain.bookkeeping_file import ParsedFile, dimension_of
 from app.finance.books.domain.lines import FRAME_LINES, STRUCTURAL, BookLine, StatementSection
 from app.finance.books.domain.outcome import LinePlacement
@@ -17,15 +17,15 @@ def suggest_placement(
     parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine], activities: Sequence[Activity]
 ) -> LinePlacement:
     """Suggest a report line and, for a cost, an activity for an account or object."""
-    line = charts.suggest_line(parsed, chart, key, lines)
-    if charts.guess_section(parsed, chart, key) is not StatementSection.COST:
+    line = charts_of_accounts.suggest_line(parsed, chart, key, lines)
+    if charts_of_accounts.guess_section(parsed, chart, key) is not StatementSection.COST:
         return LinePlacement(line)
     name = parsed.names.get(key, "")
     activity = _find_activity_by_name(name, activities)
     if activity is None:
         is_ambiguous = any(candidate.is_called(name) for candidate in activities)
         return LinePlacement(line, None if is_ambiguous else _suggest_project(parsed, chart, key, lines))
-    keeps_line = charts.is_direction_in_name(parsed, key)
+    keeps_line = charts_of_accounts.is_direction_in_name(parsed, key)
     return LinePlacement(line if keeps_line else activity.direction.value, activity)
 
 
@@ -39,7 +39,7 @@ def _find_activity_by_name(name: str, activities: Sequence[Activity]) -> Activit
         for activity in activities
     }
     projects = {activity: called for activity, called in project_names.items() if called not in granted_names}
-    return charts.suggest_initiative(name, projects | granted)
+    return charts_of_accounts.suggest_initiative(name, projects | granted)
 
 
 def suggest_project_name(parsed: ParsedFile, key: str) -> str:
@@ -54,13 +54,13 @@ def _suggest_project(
     if not dimension_of(key):
         return None
     name = suggest_project_name(parsed, key)
-    if charts.find_line_by_name(name.lower(), StatementSection.COST, lines) not in {None, *FRAME_LINES}:
+    if charts_of_accounts.find_line_by_name(name.lower(), StatementSection.COST, lines) not in {None, *FRAME_LINES}:
         return None
     cost_lines = {
-        charts.suggest_line(parsed, chart, account, lines)
+        charts_of_accounts.suggest_line(parsed, chart, account, lines)
         for year in parsed.years.values()
         for account in year.parts.get(key, ())
-        if charts.guess_section(parsed, chart, account) is StatementSection.COST
+        if charts_of_accounts.guess_section(parsed, chart, account) is StatementSection.COST
     }
     if not cost_lines or (dimension_of(key) == _COST_CENTRES and cost_lines - {*FRAME_LINES}):
         return None

@@ -11,8 +11,8 @@ from itertools import accumulate
 from app.association.organisation.domain.bodies import PartyType
 from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.lines import STATE, member_line_key
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
+from app.funding.figures.domain.small_groups import format_count
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP, format_kronor
 from app.kernel.text import parsing

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate, chain, dropwhile, product
 from operator import mul
 
-from app.finance.books.domain import charts, outcome
+from app.finance.books.domain import charts_of_accounts, outcome
 from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, StatementSection
 from app.finance.budget.domain import plan
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, MAX_ROWS, YEAR_OFFSETS, BudgetItem, BudgetPlan, fold_name
@@ -370,7 +370,7 @@ def guess_budget_item(row: PastedRow, items: Iterable[BudgetItem], lines: Mappin
     sides = {StatementSection.INCOME: _INCOME, StatementSection.COST: _COST}
     heading_sections = [section for section, pattern in sides.items() if pattern.search(row.under)]
     sections = heading_sections if len(heading_sections) == 1 else (StatementSection.COST, StatementSection.INCOME)
-    matching_lines = (charts.find_line_by_name(name, section, lines) for section in sections)
+    matching_lines = (charts_of_accounts.find_line_by_name(name, section, lines) for section in sections)
     # An unknown cost may be an initiative or the association's own, so the user must choose.
     fallback_line = (
         "other_income" if heading_sections == [StatementSection.INCOME] else "other_cost" * name.startswith("övri")

@@ -19,8 +19,8 @@ from app.finance.ledger.domain.rows import (
     is_booked_per_initiative,
     list_unbudgeted,
 )
-from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
+from app.funding.figures.domain.small_groups import compute_percent
 from app.funding.ledger.domain.activities import Activity
 from app.funding.ledger.domain.entries import Entry, Ledger, Measure, Stage
 from app.kernel.core.money import NBSP

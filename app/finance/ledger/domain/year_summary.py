@@ -11,8 +11,8 @@ from functools import cached_property
 from typing import NamedTuple
 
 from app.finance.books.domain.outcome import KeyFigures, format_whole_kronor, whole_kronor
+from app.finance.ledger.domain.budget_follow_up import compute_least_deviation, count_year_elapsed
 from app.finance.ledger.domain.outlook import Outlook
-from app.finance.ledger.domain.pace import compute_least_deviation, count_year_elapsed
 from app.funding.ledger.domain.entries import Stage
 from app.funding.rulings.domain.frame import FrameYear
 from app.kernel.core.money import NBSP

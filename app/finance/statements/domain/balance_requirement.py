@@ -2,8 +2,8 @@
 
 from app.finance.books.domain import lines
 from app.finance.books.domain.outcome import BookOutcome
-from app.finance.statements.domain.accounts import Books
-from app.finance.statements.domain.movements import line_amount, unrealised_result
+from app.finance.statements.domain.asset_movements import line_amount, unrealised_result
+from app.finance.statements.domain.cash_flow import Books
 from app.finance.statements.domain.tables import HEADINGS, Item, build_amounts_table, total_item
 from app.funding.figures.domain.exhibits import Table
 

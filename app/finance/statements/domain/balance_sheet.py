@@ -10,8 +10,8 @@ from datetime import date
 from app.finance.books.domain import lines
 from app.finance.books.domain.lines import CURRENT_ASSETS, SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import CONTINGENCY_LABELS, BookOutcome, Contingencies
-from app.finance.statements.domain.accounts import DIRECT_EQUITY_ITEM, Books, result_label
-from app.finance.statements.domain.movements import line_amount
+from app.finance.statements.domain.asset_movements import line_amount
+from app.finance.statements.domain.cash_flow import DIRECT_EQUITY_ITEM, Books, result_label
 from app.finance.statements.domain.tables import (
     HEADINGS,
     UNKNOWN,

@@ -6,19 +6,19 @@ from itertools import product, repeat
 from typing import NamedTuple
 
 from app.finance.books.domain import lines
-from app.finance.books.domain.charts import PlacementSuggestion
+from app.finance.books.domain.charts_of_accounts import PlacementSuggestion
 from app.finance.books.domain.checks import OpeningGap, describe_odd_start
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor, whole_kronor
 from app.finance.budget.domain.contribution_shares import MemberShare
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
-from app.finance.ledger.domain.year_end import Reconciliation
+from app.finance.ledger.domain.reconciliation import Reconciliation
 from app.finance.ledger.domain.year_summary import compute_equity_limit
-from app.finance.statements.domain import earlier_form, operations
+from app.finance.statements.domain import budget_comparison, earlier_form
 from app.finance.statements.domain.tables import FailedCheck, Frozen
 from app.funding.figures.domain import snapshots
-from app.funding.figures.domain.display import compute_percent, format_count
 from app.funding.figures.domain.exhibits import RowWeight, Table
+from app.funding.figures.domain.small_groups import compute_percent, format_count
 from app.kernel.core.money import NBSP, sum_by_key
 from app.kernel.text.swedish import format_day, join_words
 
@@ -260,7 +260,10 @@ def add_rounding_note(table: Table) -> Table:
 
 def _find_deviation_columns(cells: Cells, table: Table) -> tuple[int, int, int] | None:
     """Return the indexes of a deviation column, and of the columns that it adds and subtracts."""
-    deviation_column, budget_column = (cells.column(table.key, operations.DEVIATION), cells.column(table.key, "Budget"))
+    deviation_column, budget_column = (
+        cells.column(table.key, budget_comparison.DEVIATION),
+        cells.column(table.key, "Budget"),
+    )
     if deviation_column is None or budget_column is None:
         return None
     outcome_column = cells.column(table.key, "Prognos") or 0

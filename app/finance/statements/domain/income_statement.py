@@ -10,8 +10,8 @@ from dateutil.relativedelta import relativedelta
 
 from app.finance.books.domain.lines import RESULTS, SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome
-from app.finance.statements.domain.accounts import Books, format_period_until, result_label
-from app.finance.statements.domain.operations import Expected
+from app.finance.statements.domain.budget_comparison import Expected
+from app.finance.statements.domain.cash_flow import Books, format_period_until, result_label
 from app.finance.statements.domain.tables import (
     HEADINGS,
     Column,

@@ -7,7 +7,6 @@ from typing import Any
 
 from app.finance.books.domain.outcome import is_year_end
 from app.finance.statements.domain.tables import UNKNOWN, Exhibit, MissingInput
-from app.funding.figures.domain.display import HIDDEN, format_count, format_share, is_small, reveals_persons
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, build_count_cell
 from app.funding.figures.domain.goals import (
     COMPUTED,
@@ -17,6 +16,7 @@ from app.funding.figures.domain.goals import (
     JudgedGoal,
     describe_goals_reached,
 )
+from app.funding.figures.domain.small_groups import HIDDEN, format_count, format_share, is_small, reveals_persons
 from app.funding.reports.domain.participant_counts import Count
 from app.funding.reports.domain.periods import Period
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults

@@ -11,8 +11,8 @@ from app.finance.books.domain import lines
 from app.finance.books.domain.lines import SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
-from app.finance.statements.domain.accounts import DIRECT_EQUITY_ITEM, Books, result_label
-from app.finance.statements.domain.movements import Movements, line_amount, revaluation
+from app.finance.statements.domain.asset_movements import Movements, line_amount, revaluation
+from app.finance.statements.domain.cash_flow import DIRECT_EQUITY_ITEM, Books, result_label
 from app.finance.statements.domain.tables import Item, build_amounts_table, total_item
 from app.funding.figures.domain.exhibits import Table
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from app.finance.statements.domain import checks
 from app.finance.statements.domain.tables import IN_KRONOR, Exhibit, Statements
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, RowWeight, Table, Unit
+from app.funding.figures.domain.small_groups import format_count
 
 ORE_PER_THOUSAND = 100_000
 ROUNDING_NOTE = "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.agreements.domain import default_plans
+from app.funding.agreements.domain import default_schedule
 from app.funding.agreements.domain.terms import USUAL_TERMS, PlannedPayment, Terms
 from app.funding.applications.domain import budget
 from app.funding.applications.domain.states import InitiativeDirection
@@ -46,8 +46,8 @@ class EarlierGrant:
         cost = budget.Cost("other", WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
         return Terms(
             budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
-            reports=default_plans.build_default_reports(self.starts_on, self.ends_on),
-            payments=default_plans.build_default_payments(years, self.starts_on, self.ends_on),
+            reports=default_schedule.build_default_reports(self.starts_on, self.ends_on),
+            payments=default_schedule.build_default_payments(years, self.starts_on, self.ends_on),
             # The starting text for the agreement on a later change.
             terms=USUAL_TERMS,
         )

@@ -12,7 +12,7 @@ from app.association.organisation.domain.grant_terms import PaymentRhythm
 from app.association.organisation.queries.settings import get_charter
 from app.association.register.domain.amounts import list_named_amounts
 from app.funding.agreements import queries
-from app.funding.agreements.domain import default_plans
+from app.funding.agreements.domain import default_schedule
 from app.funding.agreements.domain.conditions import Conditions, add_earlier_conditions, remove_copy
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.domain.terms import (
@@ -111,7 +111,7 @@ def _map_payment_plans(session: Session, application: Application) -> dict[Payme
         granted = sum_granted_by_year(session, application)
         starts_on, _ = get_period(application)
         return {
-            rhythm: default_plans.build_payments(granted, starts_on, application.ends_on, rhythm)
+            rhythm: default_schedule.build_payments(granted, starts_on, application.ends_on, rhythm)
             for rhythm in PaymentRhythm
         }
     current = in_force.find_in_force_in_chain(session, application)
@@ -120,7 +120,7 @@ def _map_payment_plans(session: Session, application: Application) -> dict[Payme
     after = ruling_queries.get_grant_after_change(session, application, change)
     advances = current.sum_moved_advances(change, after)
     return {
-        rhythm: default_plans.build_changed_payments(
+        rhythm: default_schedule.build_changed_payments(
             current.terms.payments, change.before, after, today=clock.today(), rhythm=rhythm, moved_advances=advances
         )
         for rhythm in PaymentRhythm
@@ -208,7 +208,7 @@ def _build_changed_terms(session: Session, application: Application, change: Cha
     if not early_reason and any(current.sum_moved_advances(change, after).values()):
         early_reason = "Medel som redan är utbetalda har flyttats till ett annat år enligt beslutet."
     return Terms(
-        budget=default_plans.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
+        budget=default_schedule.build_changed_budget(old_terms.budget, after.plus(current.moved_since(change))),
         reports=report_plans.build_plan(session, application, report_plans.get_rules(session)),
         payments=_map_payment_plans(session, application)[_get_payment_rhythm(session)],
         terms=CANCELLING_TERMS if is_cancellation else _get_terms_in_force(session, current),

@@ -13,8 +13,8 @@ from app.association.organisation.queries.settings import get_charter
 from app.documents.confirmations.domain import ASSOCIATION
 from app.documents.confirmations.queries import is_confirmed
 from app.funding.agreements import queries
-from app.funding.agreements.domain import default_plans
-from app.funding.agreements.domain.default_plans import USUAL_RULES, ReportRules
+from app.funding.agreements.domain import default_schedule
+from app.funding.agreements.domain.default_schedule import USUAL_RULES, ReportRules
 from app.funding.agreements.domain.terms import PlannedReport, Terms, follow_reports
 from app.funding.agreements.queries import in_force
 from app.funding.applications.domain.call_form import Rhythm
@@ -48,7 +48,9 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
     today = clock.today()
     if form.change is None:
         starts_on = application.starts_on or today
-        reports = default_plans.build_default_reports(starts_on, application.ends_on or starts_on, form.reports, rules)
+        reports = default_schedule.build_default_reports(
+            starts_on, application.ends_on or starts_on, form.reports, rules
+        )
         last_earlier_day = queries.find_last_earlier_report_day(session, application) or date.min
         return tuple(report for report in reports if report.due_on > last_earlier_day)
 
@@ -60,7 +62,7 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
     is_imported = current.applications[-1].moved_in
     if is_imported:
         # Nobody agreed on an imported grant's dates, so its coming progress reports are planned anew.
-        *progress_reports, _ = default_plans.build_default_reports(
+        *progress_reports, _ = default_schedule.build_default_reports(
             before.starts_on, before.ends_on, form.reports, rules
         )
         generated = [report for report in reports if report.due_on > today and not report.final]
@@ -68,7 +70,7 @@ def build_plan(session: Session, application: Application, rules: ReportRules) -
         kept.update(report for report in progress_reports if report.due_on > today)
         reports = tuple(sorted(kept, key=lambda report: report.due_on))
     after = ruling_queries.get_grant_after_change(session, application, form.change)
-    return default_plans.build_changed_reports(reports, before, after, today=today, rhythm=form.reports, rules=rules)
+    return default_schedule.build_changed_reports(reports, before, after, today=today, rhythm=form.reports, rules=rules)
 
 
 def follow_setting(session: Session, application: Application, terms: Terms) -> tuple[PlannedReport, ...]:

@@ -11,7 +11,7 @@ from app.association.organisation.domain.permissions import MANAGE_ASSOCIATION
 from app.documents import kinds
 from app.funding.agreements import queries, services
 from app.funding.agreements.documents import build_agreement_context, get_agreement_context
-from app.funding.agreements.domain.default_plans import DATES_BY_RHYTHM
+from app.funding.agreements.domain.default_schedule import DATES_BY_RHYTHM
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.agreements.forms import PARTS, ApproveFindingsForm, ReturnForm, build_agreement_form, find_part
 from app.funding.agreements.models import Agreement

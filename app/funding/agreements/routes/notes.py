@@ -20,7 +20,7 @@ from app.documents.confirmations import queries as confirmations
 from app.documents.confirmations.domain import ASSOCIATION
 from app.funding.agreements import queries
 from app.funding.agreements.documents import build_general_clauses
-from app.funding.agreements.domain.default_plans import DATES_BY_RHYTHM, list_yearly_days
+from app.funding.agreements.domain.default_schedule import DATES_BY_RHYTHM, list_yearly_days
 from app.funding.agreements.domain.terms import Terms
 from app.funding.agreements.forms import find_part
 from app.funding.agreements.queries import drafts, report_plans

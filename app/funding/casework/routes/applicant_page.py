@@ -27,8 +27,8 @@ from app.funding.applying.domain.checks import SectionState
 from app.funding.applying.domain.receipt import describe_next_steps
 from app.funding.applying.services.declines import may_decline
 from app.funding.applying.services.submissions import CheckResult, check_answers, get_expected_schedule, is_late
-from app.funding.casework.domain import journey
-from app.funding.casework.domain.journey import ApplicantAction, ApplicantFacts, NextStep
+from app.funding.casework.domain import next_steps
+from app.funding.casework.domain.next_steps import ApplicantAction, ApplicantFacts, NextStep
 from app.funding.casework.queries import workspace
 from app.funding.casework.queries.lists import list_public_calls
 from app.funding.casework.routes.home import build_application_home
@@ -93,7 +93,7 @@ def render_applicant_page(session: Session, application: Application, access: Ac
     is_draft = application.state is ApplicationState.DRAFT
     draft_check = check_answers(session, application) if is_draft else None
     facts = _load_applicant_facts(session, application, access, draft_check)
-    action = journey.get_next_applicant_action(facts)
+    action = next_steps.get_next_applicant_action(facts)
     may_write = actor.may(policies.WRITE_APPLICATION, access)
     can_submit = actor.may(policies.SUBMIT_APPLICATION, access)
     step = None
@@ -115,7 +115,7 @@ def render_applicant_page(session: Session, application: Application, access: Ac
         requests=payment_routes.list_former_request_links(session, application.id, actor) if is_former else (),
         application=application,
         grant=build_application_home(application, access, for_applicant=True, last_decision=facts.last_decision),
-        steps=() if application.is_board_initiated else journey.build_applicant_steps(facts),
+        steps=() if application.is_board_initiated else next_steps.build_applicant_steps(facts),
         next=step or _build_next_step(session, application, action, facts, leads=can_submit),
         outcome=outcome and outcome.format(body=body_name),
         body_name=body_name,

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from app.association.inbox import documents as previews
 from app.association.personal_links.services.revocation import read_uploads_ahead
 from app.association.saved_mail.queries import screen_message
-from app.association.saved_mail.queries.kinship import find_kinship
+from app.association.saved_mail.queries.related_records import find_kinship
 from app.documents.files.domain import EMAIL_KIND, RECEIVED_KIND, clean_filename, detect_incoming_type, format_size
 from app.documents.files.queries import get_file_version
 from app.funding.agreements.queries import in_force

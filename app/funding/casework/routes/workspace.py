@@ -26,7 +26,7 @@ from app.funding.applications.queries.doubts import list_doubts
 from app.funding.applying.domain.checks import PARTIES_CODE
 from app.funding.applying.domain.completions import map_all_section_titles, map_section_titles
 from app.funding.applying.services import submissions
-from app.funding.casework.domain.journey import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
+from app.funding.casework.domain.next_steps import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
 from app.funding.casework.queries import workspace as workspace_queries
 from app.funding.casework.queries.workspace import HandlingProgress
 from app.funding.casework.routes.applicant_page import (

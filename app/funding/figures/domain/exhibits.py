@@ -7,7 +7,7 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
 
-from app.funding.figures.domain.display import HIDDEN, format_count
+from app.funding.figures.domain.small_groups import HIDDEN, format_count
 from app.kernel.core.money import NBSP
 
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")

@@ -8,8 +8,8 @@ from enum import StrEnum
 from fractions import Fraction
 
 from app.funding.figures.domain import measures
-from app.funding.figures.domain.display import compute_percent, format_count, format_share
 from app.funding.figures.domain.measures import BreakdownChoice, Common, FigureCount, Measure
+from app.funding.figures.domain.small_groups import compute_percent, format_count, format_share
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day
 

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import NamedTuple, Self
 
 from app.funding.ledger.domain.activities import Activity, initiative_key
-from app.funding.payments.domain.claim_years import follow_repayments
+from app.funding.payments.domain.repayment_claims import follow_repayments
 from app.kernel.core.money import sum_by_key
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.accounts.services.strong import append_interventions, confirm_strongly
+from app.association.accounts.services.authentication import append_interventions, confirm_strongly
 from app.association.outgoing.services import check_typed_text
 from app.association.register.domain.change_log import diff_fields
 from app.association.register.domain.records import RecordDirection

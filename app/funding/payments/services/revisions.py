@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 from app.funding.agreements import services as agreement_services
 from app.funding.payments import notifications, queries, services
 from app.funding.payments.domain import account as rules
-from app.funding.payments.domain.claim_years import revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.debt import OpenClaim
+from app.funding.payments.domain.repayment_claims import revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.requests import REQUEST_MACHINE, TIME_TO_REPAY, RequestEvent, RequestState
 from app.funding.payments.domain.vat import Transfer, carry_over_vat, compute_added_vat, compute_vat_rates, sum_paid
 from app.funding.payments.models import ClaimYear, LineChange, RepaymentClaim

@@ -23,7 +23,7 @@ from app.funding.preparation.domain import LinkHolder
 from app.funding.preparation.forms import StanceForm
 from app.funding.preparation.services.opinions.member_opinions import is_changeable, list_visible_events
 from app.funding.preparation.services.opinions.rounds import list_own_recusal_hints
-from app.funding.reports.queries.so_far import describe_results_so_far
+from app.funding.reports.queries.running_results import describe_results_so_far
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain.clauses import describe_application
 from app.funding.rulings.domain.frame import FrameYear

@@ -6,7 +6,6 @@ from itertools import count as count_from
 from typing import NamedTuple
 
 from app.funding.figures.domain.derivation import Figure, find_withheld
-from app.funding.figures.domain.display import hide_small_groups, is_small, is_unanimous
 from app.funding.figures.domain.measures import (
     GENDERS,
     WORK_OR_STUDIES,
@@ -18,6 +17,7 @@ from app.funding.figures.domain.measures import (
     Measure,
     get_keys_in_classes,
 )
+from app.funding.figures.domain.small_groups import hide_small_groups, is_small, is_unanimous
 
 
 class Count(NamedTuple):

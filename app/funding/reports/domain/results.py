@@ -3,14 +3,14 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from app.funding.figures.domain.display import (
+from app.funding.figures.domain.measures import LISTING_WORDS, BreakdownChoice, FigureCount, Gender, Listing
+from app.funding.figures.domain.small_groups import (
     compute_percent,
     describe_hidden_groups,
     format_count,
     format_percent_change,
     format_share,
 )
-from app.funding.figures.domain.measures import LISTING_WORDS, BreakdownChoice, FigureCount, Gender, Listing
 from app.funding.reports.domain.participant_counts import Count, choice_count, count_participants
 
 COLUMNS = {

@@ -30,7 +30,7 @@ from app.funding.reports.domain.acceptance import (
     Refusal,
     ReportedCosts,
 )
-from app.funding.reports.domain.sheet import map_used_by_line
+from app.funding.reports.domain.questions import map_used_by_line
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries.schedules import Schedule, get_schedule, map_costs, map_stated_costs
 from app.kernel.core import clock

@@ -17,7 +17,7 @@ from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.initiatives.queries.grants import list_report_days
 from app.funding.reports.domain.periods import Period, ReportState, compute_periods, plan_own_reports
-from app.funding.reports.domain.sheet import map_used_by_line
+from app.funding.reports.domain.questions import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound

@@ -15,11 +15,11 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import grants as grant_queries
 from app.funding.payments import queries as payments
 from app.funding.payments.domain.carry_over import compute_claimed_unused
-from app.funding.payments.domain.claim_years import sum_claimed_by_year
+from app.funding.payments.domain.repayment_claims import sum_claimed_by_year
 from app.funding.payments.queries.debts import list_open_claims
 from app.funding.reports.domain.acceptance import ReportedCosts
 from app.funding.reports.domain.periods import ReportState
-from app.funding.reports.domain.sheet import Sheet
+from app.funding.reports.domain.questions import Sheet
 from app.funding.reports.queries.acceptance import map_disallowed
 from app.funding.reports.queries.schedules import Schedule, map_corrected_costs
 

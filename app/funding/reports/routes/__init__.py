@@ -15,7 +15,7 @@ from app.funding.payments.queries import get_account
 from app.funding.reports import documents, services
 from app.funding.reports.domain.error_messages import SENTENCES
 from app.funding.reports.domain.periods import HANDLE_REPORTS, WRITE_REPORT, ReportState, get_write_blocker
-from app.funding.reports.domain.sheet import build_live_texts, check_report, list_changed_answers
+from app.funding.reports.domain.questions import build_live_texts, check_report, list_changed_answers
 from app.funding.reports.forms import (
     ExtensionForm,
     ReportActionForm,

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.permissions import READ_REGISTER
-from app.funding.figures.domain.display import format_count
+from app.funding.figures.domain.small_groups import format_count
 from app.funding.initiatives import queries as initiatives
 from app.funding.reports import documents, notifications
 from app.funding.reports.domain import results

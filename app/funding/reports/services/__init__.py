@@ -25,7 +25,7 @@ from app.funding.reports import documents, notifications
 from app.funding.reports.domain import periods
 from app.funding.reports.domain.acceptance import Line, Refusal
 from app.funding.reports.domain.periods import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
-from app.funding.reports.domain.sheet import Sheet, check_report
+from app.funding.reports.domain.questions import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries import schedules
 from app.funding.reports.queries.acceptance import find_governing, load_reported_costs, load_review, map_disallowed

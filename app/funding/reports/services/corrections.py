@@ -9,7 +9,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.funding.reports.domain.sheet import name_used_field
+from app.funding.reports.domain.questions import name_used_field
 from app.funding.reports.models import CorrectedYear, ProgressReport
 from app.funding.reports.queries import schedules
 

@@ -18,8 +18,8 @@ from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.agenda import find_difference, find_placement
-from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.positions import find_position
+from app.funding.rulings.queries.warnings import list_ruling_cautions
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db

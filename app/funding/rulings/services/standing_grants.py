@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.register.services import cases as register_cases
 from app.funding.agreements import exchange as imported_grants
 from app.funding.agreements import queries as agreements
-from app.funding.agreements.domain.default_plans import build_default_reports
+from app.funding.agreements.domain.default_schedule import build_default_reports
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.agreements.domain.terms import PlannedReport
 from app.funding.agreements.queries.drafts import read_terms

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.association.organisation.queries import settings as settings_queries
 from app.association.register.domain.authority import CorrectorRole, SignedCorrection

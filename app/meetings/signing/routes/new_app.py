@@ -3,7 +3,7 @@
 import flask
 
 from app.association.accounts import queries
-from app.association.accounts.services import factors, strong
+from app.association.accounts.services import authentication, second_factors
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
@@ -11,9 +11,9 @@ from app.kernel.http.authz import require_actor
 _KEY = "new-app"
 
 
-def offer_key() -> factors.AppKey:
+def offer_key() -> second_factors.AppKey:
     """Return the offered secret as a key to add to the user's authenticator app."""
-    return factors.build_app_key(db.session(), offer_secret(), _get_login().email)
+    return second_factors.build_app_key(db.session(), offer_secret(), _get_login().email)
 
 
 def offer_secret() -> str:
@@ -23,8 +23,8 @@ def offer_secret() -> str:
     after the user has switched to the app.
     """
     if _KEY not in flask.session:
-        flask.session[_KEY] = strong.encrypt_secret(strong.generate_secret())
-    return strong.decrypt_secret(flask.session[_KEY])
+        flask.session[_KEY] = authentication.encrypt_secret(authentication.generate_secret())
+    return authentication.decrypt_secret(flask.session[_KEY])
 
 
 def forget_secret() -> None:

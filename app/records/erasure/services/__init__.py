@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.inbox import services as inbox
 from app.association.organisation.queries import get_association
 from app.association.outgoing.services import check_typed_text

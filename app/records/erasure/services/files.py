@@ -8,7 +8,7 @@ from app.documents.files import services as files
 from app.documents.files.domain import ERASED_TITLE
 from app.funding.applications.queries import get_application
 from app.funding.applying.documents import rebuild_submission_context
-from app.funding.reports.domain.sheet import is_prose
+from app.funding.reports.domain.questions import is_prose
 from app.kernel.core import clock
 from app.kernel.database import erasure, wordings
 from app.kernel.database.erasure_log import ERASED_TEXT, Erasure

@@ -10,7 +10,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.organisation.queries import get_association
 from app.association.outgoing.services import check_typed_text
 from app.documents.files import services as files

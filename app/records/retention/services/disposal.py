@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.organisation import queries as organisation
 from app.funding.applications import queries as applications
 from app.kernel.core.actor import Actor

@@ -11,8 +11,8 @@ from datetime import date
 from typing import Any
 
 from app.finance.statements.domain.initiatives import AWAITED_GOALS_PREFIX, describe_attendance
-from app.funding.figures.domain.display import HIDDEN, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
+from app.funding.figures.domain.small_groups import HIDDEN, format_count
 from app.funding.ledger.domain.activities import Activity
 from app.funding.reports.domain.results import COLUMNS
 from app.kernel.text.rich.notation import Notation

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
 from app.finance.ledger.queries import list_accruals, read_ledger
-from app.finance.statements.domain import checks, operations, thousands
+from app.finance.statements.domain import budget_comparison, checks, thousands
 from app.finance.statements.domain.tables import PaperKind, Statements
 from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain.entries import Ledger
@@ -37,7 +37,9 @@ def build_initiative_pages(
     for facts in initiative_facts:
         # A masked § could be read back from its amount.
         if (activity := own_projects.get(facts.id) or ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
-            table = operations.build_initiative_amounts_table(ledger, document.year, activity, balances.get(activity))
+            table = budget_comparison.build_initiative_amounts_table(
+                ledger, document.year, activity, balances.get(activity)
+            )
             amounts[facts.id] = (
                 thousands.convert_table(table) if document.in_thousands else checks.add_rounding_note(table)
             )

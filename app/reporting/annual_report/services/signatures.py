@@ -6,7 +6,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.association.register.services import records as register_records
 from app.association.reminders.services import queue_reminder_email
 from app.association.reminders.services.arrivals import record_arrival

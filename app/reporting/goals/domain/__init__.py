@@ -3,7 +3,7 @@
 import re
 from enum import StrEnum
 
-from app.funding.figures.domain.display import compute_percent
+from app.funding.figures.domain.small_groups import compute_percent
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.text import sensitive_content

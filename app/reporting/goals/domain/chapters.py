@@ -4,13 +4,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from types import MappingProxyType
 
-from app.funding.figures.domain import display
+from app.funding.figures.domain import small_groups
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Picture, Row, RowWeight, Table
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, GoalVerdict, JudgedGoal
 from app.funding.figures.domain.measures import Gender
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.text.swedish import pluralize
-from app.reporting.goals.domain import gender
+from app.reporting.goals.domain import gender_index
 from app.reporting.goals.domain.examples import PARTS
 from app.reporting.goals.domain.goals import NO_READING, SURVEY_PREFIX, Area, flatten_goals
 from app.reporting.goals.domain.participants import Participants
@@ -118,7 +118,7 @@ def build_social_accounts(
     areas: Sequence[Area],
     previous_areas: Sequence[Area],
     participants: Sequence[str | Table],
-    measures: Sequence[gender.GenderComparison],
+    measures: Sequence[gender_index.GenderComparison],
     equivalents: Sequence[Table | Chart],
     examples: Sequence[Mapping[str, str]],
     pictures: Mapping[str | None, Sequence[Picture]] = MappingProxyType({}),
@@ -138,10 +138,10 @@ def build_social_accounts(
         if area.goals or area.text or area.name in pictures
     )
     if measures:
-        index = gender.compute_index(measures)
+        index = gender_index.compute_index(measures)
         index_text = f"Årets index är {index.words}." if index.value is not None else "Index saknas."
         index_paragraph = f"{index_text} Indexet är den andel av måtten, i procent, som ligger inom sin gräns."
-        yield Chapter("Jämställdhetsindex", (index_paragraph, gender.build_gender_table(measures)))
+        yield Chapter("Jämställdhetsindex", (index_paragraph, gender_index.build_gender_table(measures)))
     if examples:
         yield Chapter("Goda exempel")
         yield from map(build_example_chapter, examples)
@@ -179,14 +179,14 @@ def build_prose_fields(
     year: int,
     goals: Mapping[int, JudgedGoal],
     participants: Participants | None,
-    measures: Sequence[gender.GenderComparison],
+    measures: Sequence[gender_index.GenderComparison],
 ) -> dict[str, ProseField]:
     """Build the prose fields by name; hidden figures have no value (rule SMALL)."""
     fields = [ProseField("ar", "Året", str(year))]
     for name, (cell, explanation) in _COUNT_FIELDS.items():
         count = participants.published[cell] if participants else None
-        fields.append(ProseField(name, explanation, None if count is None else display.format_count(count)))
-    index = gender.compute_index(measures)
+        fields.append(ProseField(name, explanation, None if count is None else small_groups.format_count(count)))
+    index = gender_index.compute_index(measures)
     fields.append(ProseField("index", "Jämställdhetsindex", None if index is NO_READING else index.words))
     fields.append(ProseField("mal", "Hur många mål som är uppnådda", summarize_goals([*goals.values()])))
     for goal_id, goal in goals.items():

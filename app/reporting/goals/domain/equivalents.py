@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.figures.domain import display
+from app.funding.figures.domain import small_groups
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, Unit, build_count_cell
 from app.funding.figures.domain.measures import Gender
 from app.kernel.core.money import NBSP
@@ -57,7 +57,7 @@ class Mean:
     @property
     def tenths(self) -> int:
         """The share in tenths of a per cent."""
-        return display.compute_percent(10 * self.count, self.inhabitants)
+        return small_groups.compute_percent(10 * self.count, self.inhabitants)
 
     @property
     def monthly(self) -> tuple[int, int]:
@@ -225,7 +225,7 @@ def compute_trend_reading(figures: Figures, places: Collection[str], year: int) 
     current, previous = (compute_mean(figures, member_regions, each_year, months) for each_year in (year, year - 1))
     if not (current and previous):
         return NO_READING
-    count, inhabitants = map(display.format_count, current.monthly)
+    count, inhabitants = map(small_groups.format_count, current.monthly)
     region_text = f" i {join_words(member_regions)}" if len(member_regions) < len(places) else ""
     return Reading(
         f"{count} av {inhabitants} invånare{region_text} ({_share_cell(current).text}) "

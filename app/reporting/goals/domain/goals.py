@@ -6,8 +6,8 @@ from enum import StrEnum
 from operator import attrgetter
 
 from app.funding.figures.domain import goals
-from app.funding.figures.domain.display import format_count, reveals_persons
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
+from app.funding.figures.domain.small_groups import format_count, reveals_persons
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP
 from app.kernel.text import parsing

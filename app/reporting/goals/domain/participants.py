@@ -3,7 +3,6 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from app.funding.figures.domain.display import describe_hidden_groups, format_count, format_share
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table, build_count_cell
 from app.funding.figures.domain.goals import GoalResult
 from app.funding.figures.domain.measures import (
@@ -15,10 +14,11 @@ from app.funding.figures.domain.measures import (
     FigureCount,
     Gender,
 )
+from app.funding.figures.domain.small_groups import describe_hidden_groups, format_count, format_share
 from app.funding.reports.domain.participant_counts import Count
 from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
 from app.reporting.goals.domain import goals
-from app.reporting.goals.domain.gender import GenderComparison, Pair, compare_genders
+from app.reporting.goals.domain.gender_index import GenderComparison, Pair, compare_genders
 
 _Key = tuple[str, Gender]
 _ROWS = {

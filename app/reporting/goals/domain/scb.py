@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.measures import GENDERS, Gender
+from app.funding.figures.domain.small_groups import format_count
 from app.kernel.core.errors import DomainError
 from app.kernel.text import skipped_content
 from app.kernel.text.cleaning import clean_line, fold_for_search

@@ -8,7 +8,7 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx, flash_and_redirect, redirect_to
 from app.reporting.goals import forms, queries, routes, services
-from app.reporting.goals.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
+from app.reporting.goals.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender_index, goals
 from app.reporting.goals.services import equivalents as files
 
 pages = Blueprint("social_figures", __name__)
@@ -23,8 +23,8 @@ def index(year: int) -> ViewResponse:
     measures = queries.load_gender_measures(db.session(), plan) if plan else []
     return render_template(
         "reporting/goals/index.html",
-        measures=gender.build_gender_table(measures),
-        index=gender.compute_index(measures),
+        measures=gender_index.build_gender_table(measures),
+        index=gender_index.compute_index(measures),
         **routes.build_year_context(year, plan),
     )
 
@@ -37,7 +37,7 @@ def measure(year: int, measure_id: int | None = None) -> ViewResponse:
     plan = routes.get_goal_year_or_404(year)
     row = None if measure_id is None else routes.get_row_or_404(plan.measures, measure_id)
     form = forms.MeasureForm(obj=row)
-    offered = gender.SOURCES | queries.map_survey_yardsticks(db.session(), year, by_gender=True)
+    offered = gender_index.SOURCES | queries.map_survey_yardsticks(db.session(), year, by_gender=True)
     if row and row.source not in offered:
         offered[row.source] = goals.Yardstick(row.source, row.name, goals.SURVEYS)
     form.offer(offered)

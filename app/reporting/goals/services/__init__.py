@@ -11,7 +11,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, edit_conflicts
 from app.reporting.goals import queries
-from app.reporting.goals.domain import DEFAULT_AREAS, gender, goals, require_valid_texts
+from app.reporting.goals.domain import DEFAULT_AREAS, gender_index, goals, require_valid_texts
 from app.reporting.goals.models import GenderMeasure, GoalArea, GoalYear, YearGoal
 
 _record_audit = audit_log.Recorder("social")
@@ -202,8 +202,8 @@ def save_measure(
     lock_open_year(session, plan)
     require_valid_texts(name=name)
     require_unique_name(name, (other.name for other in plan.measures if other is not measure), "name")
-    pair = gender.parse_entered_pair(source, numbers)
-    values = {count_field: getattr(pair, count_field, None) for count_field in gender.COUNT_FIELDS}
+    pair = gender_index.parse_entered_pair(source, numbers)
+    values = {count_field: getattr(pair, count_field, None) for count_field in gender_index.COUNT_FIELDS}
     values |= {"name": name, "source": source}
     verb, before = "ändrade" if measure else "lade till", {}
     if measure:

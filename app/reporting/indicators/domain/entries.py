@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.funding.figures.domain import display
+from app.funding.figures.domain import small_groups
 from app.funding.figures.domain.measures import Gender
 from app.kernel.core.money import NBSP
 from app.reporting.indicators.domain.key_figures import Question, Share
@@ -154,5 +154,5 @@ def describe_total_outside_genders(everybody: int, women: int | None, men: int |
 def list_counts_for_percentage(share: int, whole: int) -> list[int]:
     """Return the counts out of ``whole`` that give a percentage, rounded or else truncated."""
     candidates = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
-    rounded = [part for part in candidates[:HUNDRED_PER_CENT] if display.compute_percent(part, whole) == share]
+    rounded = [part for part in candidates[:HUNDRED_PER_CENT] if small_groups.compute_percent(part, whole) == share]
     return rounded or [part for part in candidates[:HUNDRED_PER_CENT] if 100 * part // whole == share]

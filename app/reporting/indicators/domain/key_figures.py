@@ -3,9 +3,9 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Chapter
 from app.funding.figures.domain.measures import Gender
+from app.funding.figures.domain.small_groups import compute_percent
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.panels import PanelLink
 

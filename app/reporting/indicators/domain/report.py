@@ -7,9 +7,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from app.funding.figures.domain import exhibits
-from app.funding.figures.domain.display import HIDDEN, compute_percent, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit, build_per_cent_cell
 from app.funding.figures.domain.measures import GENDERS, Gender
+from app.funding.figures.domain.small_groups import HIDDEN, compute_percent, format_count
 from app.kernel.core.money import NBSP
 from app.kernel.text.rich.notation import Block, shift_formats
 from app.kernel.text.rich.rich_text import RichText, has_own_blocks

@@ -7,8 +7,8 @@ from enum import StrEnum
 from fractions import Fraction
 from functools import cached_property
 
-from app.funding.figures.domain.display import is_small, is_unanimous, reveals_persons
 from app.funding.figures.domain.measures import Gender
+from app.funding.figures.domain.small_groups import is_small, is_unanimous, reveals_persons
 from app.kernel.core.lazy import LazyMapping
 from app.reporting.indicators.domain import entries
 from app.reporting.indicators.domain.entries import (

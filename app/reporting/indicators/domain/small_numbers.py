@@ -7,8 +7,8 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
-from app.funding.figures.domain.display import hide_small_groups, is_small, is_unanimous
 from app.funding.figures.domain.measures import Gender
+from app.funding.figures.domain.small_groups import hide_small_groups, is_small, is_unanimous
 from app.reporting.indicators.domain.key_figures import MIN_ANSWERS, Share
 
 

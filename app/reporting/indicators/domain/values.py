@@ -5,8 +5,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 
-from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.measures import Gender
+from app.funding.figures.domain.small_groups import compute_percent
 from app.kernel.text import cleaning, parsing
 from app.kernel.text.parsing import ParseError
 from app.reporting.indicators.domain import entries

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from itertools import zip_longest
 
-from app.funding.figures.domain.display import is_small
 from app.funding.figures.domain.measures import Gender
+from app.funding.figures.domain.small_groups import is_small
 from app.reporting.surveys.domain.survey import AskedQuestion, Group, SurveyState
 
 SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number

@@ -8,8 +8,8 @@ from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
 from app.association.organisation.queries import settings as settings_queries
-from app.funding.figures.domain.display import is_small
 from app.funding.figures.domain.measures import GENDERS, Gender
+from app.funding.figures.domain.small_groups import is_small
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound

@@ -15,8 +15,8 @@ from app.finance.books.domain.lines import OTHER_COST, STATE, StatementSection
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
 from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain.outlook import Outlook
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, Table
+from app.funding.figures.domain.small_groups import format_count
 from app.funding.ledger.domain.activities import ADMINISTRATION
 from app.funding.ledger.domain.entries import Measure
 from app.kernel.core.actor import is_office, permission

@@ -17,7 +17,7 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.governing.domain import KIND_LABELS
 from app.decisions.governing.models import GoverningDocument
 from app.decisions.matters.queries.appeals import has_meeting_appeals, map_public_doubts
-from app.decisions.matters.queries.between import map_corrections
+from app.decisions.matters.queries.between_meetings import map_corrections
 from app.decisions.own_duties.models import OwnDuty
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
@@ -29,7 +29,7 @@ from app.funding.initiatives.models import Initiative
 from app.funding.ledger.queries import sum_granted
 from app.funding.payments.models import PaymentRequest
 from app.funding.preparation.models import GroupPoint
-from app.funding.reports.domain.sheet import is_prose
+from app.funding.reports.domain.questions import is_prose
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core import clock
 from app.kernel.core.days import format_meeting_number

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
-from app.association.accounts.services import factors, passkeys
+from app.association.accounts.services import passkeys, second_factors
 from app.kernel.core.actor import Actor, Role
 from tests.conftest import Clock, SignIn
 from tests.factories import people as factory
@@ -51,6 +51,6 @@ def passkey(db_session: Session, actor: Actor) -> Authenticator:
 
 def register_passkey(session: Session, actor: Actor, passkey: Authenticator, name: str = "Telefonen") -> Any:
     options = passkeys.begin_registration(session, actor=actor)
-    return factors.add_passkey(
+    return second_factors.add_passkey(
         session, actor=actor, password=factory.PASSWORD, name=name, credential=passkey.create(options)
     )

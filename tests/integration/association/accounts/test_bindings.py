@@ -10,7 +10,7 @@ from app.association.accounts import queries, services
 from app.association.accounts.models import Invitation, LoginSession, OutsideIdentity
 from app.association.accounts.queries import LoginState
 from app.association.accounts.routes.bindings import list_comparison_tasks
-from app.association.accounts.services import entry_links, factors, identities, strong
+from app.association.accounts.services import authentication, entry_links, identities, second_factors
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.summons.personal_links import list_person_ids_with_login
 from tests.factories.people import PASSWORD, create_login, create_person
@@ -97,7 +97,7 @@ def test_no_text_assumes_a_password(provider, client, new_client, db_session, of
 
     assert "Logga in med BankID, eller be kansliet" in browser.get(link).words
     assert "Avsluta den och kontakta kansliet." in browser.get("/mitt-konto").words
-    assert "; en ny inbjudan skickades " in strong.build_assurance(db_session, bo.user, "eid")
+    assert "; en ny inbjudan skickades " in authentication.build_assurance(db_session, bo.user, "eid")
 
 
 def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(provider, new_client, db_session, office, bo):
@@ -110,7 +110,7 @@ def test_the_link_in_a_request_to_sign_binds_and_then_gives_no_password(provider
 
     assert (page.request.path, issue()) == ("/mitt-konto", "/mitt-konto")
     assert new_client().post(reminder, data=NEW_PASSWORD).location == "/mitt-konto"
-    factors.reset_second_factor(db_session, actor=office, person_id=bo.id)
+    second_factors.reset_second_factor(db_session, actor=office, person_id=bo.id)
     assert new_client().post(reminder, data=NEW_PASSWORD).status_code == 410
     assert bo.user.password_hash is None
 
@@ -139,7 +139,7 @@ def test_binding_from_the_account_page_needs_password_and_second_factor(provider
 
     assert list_bindings(db_session) == [(asa.id, "asa", True)]
     assert asa.password_hash is not None
-    assert strong.build_assurance(db_session, asa, "eid") == "eid"
+    assert authentication.build_assurance(db_session, asa, "eid") == "eid"
 
 
 def test_a_binding_needs_the_login_that_began_it(provider, client, sign_in, db_session, asa):
@@ -181,7 +181,7 @@ def test_identity_with_a_different_name_needs_office_approval(provider, client, 
     provider.visit(browser, EID, **bosse)
 
     assert is_logged_in(browser)
-    assert strong.build_assurance(db_session, bo.user, "eid") == (
+    assert authentication.build_assurance(db_session, bo.user, "eid") == (
         f"eid; en e-legitimation med annat namn godkändes 2017-02-15 av {office.name}"
     )
     client.post(review, data={"do": "unbind"})
@@ -190,7 +190,7 @@ def test_identity_with_a_different_name_needs_office_approval(provider, client, 
 
 def test_office_user_cannot_approve_their_own_binding(provider, client, sign_in, db_session, office):
     user = queries.get_user(db_session, office.user_id)
-    user.password_hash = strong.hasher.hash(PASSWORD)
+    user.password_hash = authentication.hasher.hash(PASSWORD)
     provider.visit(client, BIND, BIND_FORM, name="Någon Annan")
     review = f"/forbundet/personer/{user.person_id}/kopplingar/{user.bindings[0].id}"
 
@@ -233,7 +233,7 @@ def test_last_login_method_cannot_be_unbound(provider, client, db_session, asa, 
     assert outbox()[-1].heading == "Kopplingen till Konto hos Älvby kommun är borttagen"
 
 
-@pytest.mark.parametrize("act", [services.close_user, factors.reset_second_factor])
+@pytest.mark.parametrize("act", [services.close_user, second_factors.reset_second_factor])
 def test_closing_or_resetting_ends_the_bindings(provider, new_client, db_session, office, act):
     asa = create_login(db_session, create_person(db_session, email="asa@alvby.example"))
     bind(db_session, asa)

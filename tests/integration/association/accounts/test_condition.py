@@ -3,8 +3,8 @@
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
-from app.association.accounts.services import strong
-from app.association.accounts.services.strong import check_authenticator_apps
+from app.association.accounts.services import authentication
+from app.association.accounts.services.authentication import check_authenticator_apps
 from app.kernel.database.encryption import get_fernet
 from app.kernel.health.conditions import HealthState
 from tests.factories import people as factory
@@ -17,7 +17,7 @@ def test_health_check_reports_undecryptable_authenticator_secrets(db_session: Se
     (healthy,) = check_authenticator_apps()
     assert healthy.state is HealthState.OK
 
-    totp.secret = get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT).encrypt(SECRET.encode()).decode()
+    totp.secret = get_fernet("en annan hemlighet", authentication._ENCRYPTION_CONTEXT).encrypt(SECRET.encode()).decode()
     db_session.commit()
     (stopped,) = check_authenticator_apps()
     assert stopped.state is HealthState.STOPPED

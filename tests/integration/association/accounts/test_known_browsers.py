@@ -6,7 +6,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import LoginAttempt, User
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from tests.factories import people as factory
 from tests.support.html_client import HtmlClient, Page
 
@@ -29,7 +29,7 @@ def test_guesses_from_elsewhere_keep_nobody_out_of_a_browser_that_is_known(
     for _ in range(6):
         new_client().post("/logga-in", data=wrong, environ_base=elsewhere)
 
-    strong.confirm_password(db_session, actor=factory.actor_for(asa), password=factory.PASSWORD)
+    authentication.confirm_password(db_session, actor=factory.actor_for(asa), password=factory.PASSWORD)
     client.post("/logga-ut")
     assert log_in(client).status_code == 303
     right = wrong | {"password": factory.PASSWORD}

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
 from app.association.accounts.models import LoginAttempt, LoginSession, User
-from app.association.accounts.services import sessions, strong
+from app.association.accounts.services import authentication, sessions
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -85,16 +85,16 @@ def test_unknown_address_also_costs_a_hash_verification(
     db_session: Session, asa: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     verified = []
-    real = strong.hasher
+    real = authentication.hasher
 
     class Counting:
         def verify(self, stored: str, password: str) -> bool:
             verified.append(stored)
             return real.verify(stored, password)
 
-    monkeypatch.setattr(strong, "hasher", Counting())
-    assert not strong.verify_password(None, "vad som helst")
-    assert not strong.verify_password(asa, "vad som helst")
+    monkeypatch.setattr(authentication, "hasher", Counting())
+    assert not authentication.verify_password(None, "vad som helst")
+    assert not authentication.verify_password(asa, "vad som helst")
     assert len(verified) == 2
 
 
@@ -150,7 +150,7 @@ def test_twenty_failures_from_one_ip_address_lock_that_address(client: HtmlClien
 def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(db_session: Session, asa: User) -> None:
     actor = factory.actor_for(asa)
     with pytest.raises(DomainError):
-        strong.confirm_password(db_session, actor=actor, password="fel lösenord här")
+        authentication.confirm_password(db_session, actor=actor, password="fel lösenord här")
     with db.committing(db_session):
         pass
     assert len(db_session.scalars(select(LoginAttempt)).all()) == 1
@@ -327,13 +327,13 @@ def test_a_login_in_the_middle_of_writing_never_sends_the_text_elsewhere(
 
 def test_password_confirmation_is_rate_limited(db_session: Session, asa: User) -> None:
     actor = factory.actor_for(asa)
-    strong.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
+    authentication.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
     for _ in range(5):
         with pytest.raises(DomainError) as refused, db.committing(db_session):
-            strong.confirm_password(db_session, actor=actor, password="fel lösenord här")
+            authentication.confirm_password(db_session, actor=actor, password="fel lösenord här")
         assert (refused.value.code, refused.value.field) == ("accounts.wrong_password", "password")
     with pytest.raises(DomainError) as refused:
-        strong.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
+        authentication.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
     assert refused.value.code == "accounts.too_many_failures"
 
 

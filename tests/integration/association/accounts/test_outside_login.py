@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import func, select
 from sqlalchemy.orm.exc import StaleDataError
 
-from app.association.accounts.domain import outside
+from app.association.accounts.domain import external_identities
 from app.association.accounts.models import LoginSession, OutsideAttempt, OutsideIdentity
 from app.association.accounts.services import attempts, identities, providers
 from app.association.organisation.models import Setting
@@ -45,7 +45,7 @@ def list_logins(session):
 
 
 def shows_error(page, code, provider="BankID"):
-    return outside.SENTENCES[f"outside.{code}"].format(provider=provider) in page.words
+    return external_identities.SENTENCES[f"outside.{code}"].format(provider=provider) in page.words
 
 
 @pytest.mark.parametrize("path", [EID, PLAIN])
@@ -154,7 +154,7 @@ def test_nobody_is_sent_to_a_provider_that_has_stopped(provider, client, clock):
 
 
 def test_no_error_message_begins_with_a_provider_name():
-    for sentence in outside.SENTENCES.values():
+    for sentence in external_identities.SENTENCES.values():
         assert ". {provider" not in f". {sentence}"
 
 

@@ -7,7 +7,7 @@ from sqlalchemy import select, update
 
 from app.association.accounts import queries, services
 from app.association.accounts.models import LoginSession, User
-from app.association.accounts.services import factors, published_password, strong
+from app.association.accounts.services import authentication, published_password, second_factors
 from app.association.organisation.models import Association
 from app.devtools.demo import people as demonstration
 from app.kernel.core.errors import DomainError
@@ -120,7 +120,7 @@ def test_the_check_stops_until_no_open_login_has_the_password(cast, db_session, 
     assert list_states(db_session) == [HealthState.WARNING, HealthState.WARNING]
     assert queries.list_logins_with_published_app(db_session) == [HELENA]
 
-    factors.reset_second_factor(db_session, actor=None, person_id=cast.director.person_id)
+    second_factors.reset_second_factor(db_session, actor=None, person_id=cast.director.person_id)
     assert list_states(db_session) == [HealthState.WARNING]
     assert queries.is_demonstration(db_session)
 
@@ -130,9 +130,9 @@ def test_a_closed_logins_app_is_no_fault_under_a_new_secret_key(cast, app, db_se
         services.close_user(db_session, actor=cast.director, person_id=user.person_id)
     monkeypatch.setitem(app.extensions, "settings", replace(app.extensions["settings"], secret_key="en annan " * 6))
     db_session.commit()
-    assert [result.state for result in strong.check_authenticator_apps()] == [HealthState.STOPPED]
+    assert [result.state for result in authentication.check_authenticator_apps()] == [HealthState.STOPPED]
 
-    factors.reset_second_factor(db_session, actor=None, person_id=cast.director.person_id)
+    second_factors.reset_second_factor(db_session, actor=None, person_id=cast.director.person_id)
     db_session.commit()
 
-    assert [result.state for result in strong.check_authenticator_apps()] == [HealthState.OK]
+    assert [result.state for result in authentication.check_authenticator_apps()] == [HealthState.OK]

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.domain.login_limits import Purpose
 from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import User
-from app.association.accounts.services import passkeys, strong
+from app.association.accounts.services import authentication, passkeys
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -25,7 +25,7 @@ A, B = "a" * 64, "b" * 64  # of two documents
 
 
 def confirm(session: Session, actor: Actor, **values: str) -> str:
-    return strong.confirm_strongly(session, actor=actor, **{"password": factory.PASSWORD, **values})
+    return authentication.confirm_strongly(session, actor=actor, **{"password": factory.PASSWORD, **values})
 
 
 def assert_refused(code: str, call: Callable[[], object]) -> None:
@@ -54,7 +54,7 @@ class TestConfirmingStrongly:
         self, db_session: Session, actor: Actor, asa: User, seconds: int, fits: bool
     ) -> None:
         enrol(db_session, asa)
-        app_code = strong.compute_totp_code(SECRET, compute_totp_counter(kernel_clock.now()) + seconds // 30)
+        app_code = authentication.compute_totp_code(SECRET, compute_totp_counter(kernel_clock.now()) + seconds // 30)
         if fits:
             assert confirm(db_session, actor, code=app_code) == "password_totp"
         else:
@@ -74,14 +74,16 @@ class TestConfirmingStrongly:
 
     def test_a_recovery_code_signs_nothing(self, db_session: Session, actor: Actor, asa: User) -> None:
         enrol(db_session, asa)
-        spare = strong.create_recovery_codes(db_session, asa.id)[0]
+        spare = authentication.create_recovery_codes(db_session, asa.id)[0]
         assert_refused("accounts.recovery_only_login", lambda: confirm(db_session, actor, code=spare))
 
     def test_a_new_secret_key_makes_the_app_unreadable_and_says_what_to_do(
         self, db_session: Session, actor: Actor, asa: User
     ) -> None:
         totp = enrol(db_session, asa)
-        totp.secret = get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT).encrypt(SECRET.encode()).decode()
+        totp.secret = (
+            get_fernet("en annan hemlighet", authentication._ENCRYPTION_CONTEXT).encrypt(SECRET.encode()).decode()
+        )
         assert_refused("accounts.factor_unreadable", lambda: confirm(db_session, actor, code="123456"))
 
     def test_an_app_that_has_shown_no_code_yet_does_not_count(
@@ -89,7 +91,7 @@ class TestConfirmingStrongly:
     ) -> None:
         enrol(db_session, asa).confirmed_at = None
         db_session.flush()
-        code = strong.compute_totp_code(SECRET, compute_totp_counter(kernel_clock.now()))
+        code = authentication.compute_totp_code(SECRET, compute_totp_counter(kernel_clock.now()))
         assert_refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=code))
 
 

@@ -11,7 +11,7 @@ from app.association.accounts import queries, services
 from app.association.accounts.domain.login_limits import Purpose
 from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import Passkey, PasskeyChallenge, RecoveryCode, Totp, User
-from app.association.accounts.services import factors, passkeys, sessions, strong
+from app.association.accounts.services import authentication, passkeys, second_factors, sessions
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -51,12 +51,12 @@ class TestAddingAnApp:
         assert begun.location == f"{TWO_STEPS}/kodapp"
         page = client.get(begun.location)
         secret = db_session.scalars(select(Totp)).one().secret
-        plain = strong.decrypt_secret(secret)
+        plain = authentication.decrypt_secret(secret)
         assert plain not in secret
         assert plain[:4] in page.words
         assert "data:image/svg+xml" in page.text
         assert client.post(f"{TWO_STEPS}/kodapp", data={"code": "000000"}).status_code == 422
-        code = strong.compute_totp_code(plain, compute_totp_counter(kernel_clock.now()))
+        code = authentication.compute_totp_code(plain, compute_totp_counter(kernel_clock.now()))
         done = client.post(f"{TWO_STEPS}/kodapp", data={"code": code})
         assert done.heading == "Spara dina reservkoder"
         assert done.text.count("<li><code>") == 10
@@ -70,18 +70,18 @@ class TestAddingAnApp:
     ) -> None:
         sign_in(client, asa)
         code = code_for(db_session, asa)
-        old = strong.create_recovery_codes(db_session, asa.id)
+        old = authentication.create_recovery_codes(db_session, asa.id)
         assert client.get(f"{TWO_STEPS}/reservkoder").status_code == 200
         values = {"password": factory.PASSWORD, "code": code}
         assert client.post(f"{TWO_STEPS}/reservkoder", data=values).text.count("<li><code>") == 10
-        assert not strong.use_recovery_code(db_session, asa.id, old[0])
+        assert not authentication.use_recovery_code(db_session, asa.id, old[0])
 
     def test_the_last_factor_takes_the_recovery_codes_with_it(
         self, client: HtmlClient, db_session: Session, asa: User, sign_in: Any
     ) -> None:
         sign_in(client, asa)
         values = {"password": factory.PASSWORD, "code": code_for(db_session, asa)}
-        spare = strong.create_recovery_codes(db_session, asa.id)
+        spare = authentication.create_recovery_codes(db_session, asa.id)
         assert "kan du inte underteckna" in client.get(f"{TWO_STEPS}/kodapp/ta-bort").words
         wrong = client.post(f"{TWO_STEPS}/kodapp/ta-bort", data=values | {"code": "000000"})
         assert wrong.status_code == 422
@@ -121,7 +121,7 @@ class TestAddingAnApp:
         self, client, db_session, asa, sign_in
     ):
         sign_in(client, asa)
-        strong.create_recovery_codes(db_session, asa.id)
+        authentication.create_recovery_codes(db_session, asa.id)
         authenticator = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
         credential = authenticator.create(client.post(f"{TWO_STEPS}/passnyckel/fraga").text)
         values = {"password": factory.PASSWORD, "name": "Datorn", "credential": credential}
@@ -146,11 +146,11 @@ class TestAddingAnApp:
         stored_passkey = db_session.scalars(select(Passkey)).one()
         other = factory.create_login(db_session, factory.create_person(db_session, "Bo Berg"))
         with pytest.raises(NotFound):
-            factors.get_own_passkey(db_session, factory.actor_for(other), stored_passkey.id)
+            second_factors.get_own_passkey(db_session, factory.actor_for(other), stored_passkey.id)
 
     def test_confirming_without_a_pending_app_raises_not_found(self, db_session: Session, actor: Actor) -> None:
         with pytest.raises(NotFound):
-            factors.confirm_totp(db_session, actor=actor, code="123456")
+            second_factors.confirm_totp(db_session, actor=actor, code="123456")
 
 
 class TestLoggingIn:
@@ -181,7 +181,7 @@ class TestLoggingIn:
         answer = {"assertion": passkey.get(challenge.text)}
         assert client.post(self.SECOND, data=answer).status_code == 303
         client.post("/logga-ut")
-        recovery_code = strong.create_recovery_codes(db_session, asa.id)[0]
+        recovery_code = authentication.create_recovery_codes(db_session, asa.id)[0]
         log_in(client)
         assert client.post(self.SECOND, data={"code": recovery_code.upper()}).status_code == 303
         client.post("/logga-ut")
@@ -277,8 +277,8 @@ class TestLoggingIn:
         assert client.get("/forbundet/personer").location == TWO_STEPS
         assert "kräver tvåstegsinloggning" in client.get(TWO_STEPS).words
         client.post(f"{TWO_STEPS}/kodapp/ny", data={"password": factory.PASSWORD})
-        plain = strong.decrypt_secret(db_session.scalars(select(Totp)).one().secret)
-        code = strong.compute_totp_code(plain, compute_totp_counter(kernel_clock.now()))
+        plain = authentication.decrypt_secret(db_session.scalars(select(Totp)).one().secret)
+        code = authentication.compute_totp_code(plain, compute_totp_counter(kernel_clock.now()))
         assert client.post(f"{TWO_STEPS}/kodapp", data={"code": code}).status_code == 200
         assert client.get("/forbundet/personer").status_code == 200
 
@@ -329,7 +329,7 @@ class TestTheOffice:
         nobody = factory.create_person(db_session, "Bo Berg")
         for person_id, code in ((asa.person_id, "accounts.cannot_reset_own"), (nobody.id, "accounts.no_login")):
             with pytest.raises(DomainError) as error:
-                factors.reset_second_factor(db_session, actor=factory.actor_for(asa), person_id=person_id)
+                second_factors.reset_second_factor(db_session, actor=factory.actor_for(asa), person_id=person_id)
             assert error.value.code == code
 
 

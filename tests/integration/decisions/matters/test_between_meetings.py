@@ -7,7 +7,7 @@ from sqlalchemy import func, select, text
 
 from app.association.organisation.models import Setting
 from app.decisions.delegated.models import DelegatedDecision
-from app.decisions.matters.queries.between import map_settled
+from app.decisions.matters.queries.between_meetings import map_settled
 from app.decisions.matters.services.audit import list_findings
 from app.decisions.per_capsulam.domain import PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision

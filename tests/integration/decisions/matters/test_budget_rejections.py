@@ -8,7 +8,7 @@ from app.association.register.domain.matters import AgendaMatter
 from app.decisions.matters.services.audit import list_findings
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
-from app.finance.budget.services import outside, proposal
+from app.finance.budget.services import outside_adoption, proposal
 from app.finance.statements.domain.tables import PaperKind
 from app.funding.rulings.queries.frame import find_frame
 from app.kernel.core.errors import DomainError
@@ -91,9 +91,9 @@ def test_a_later_decision_from_outside_waits_for_the_signatures(db_session, sitt
     clock.stop("2017-03-03T12:00")
 
     with pytest.raises(DomainError, match=r"authority\.earlier_unsigned"):
-        outside.record_external_adoption(**as_office(sitting), **decision)
+        outside_adoption.record_external_adoption(**as_office(sitting), **decision)
     cycle.freeze_and_sign(db_session, sitting.world, sitting.meeting)
-    outside.record_external_adoption(**as_office(sitting), **decision)
+    outside_adoption.record_external_adoption(**as_office(sitting), **decision)
 
     assert (sitting.read_effect(), list_findings(db_session)) == ((unallocated, [unallocated, 3_000_000]), [])
 

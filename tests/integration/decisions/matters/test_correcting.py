@@ -13,7 +13,7 @@ from app.decisions.matters.services import find_matter, gate
 from app.decisions.matters.services.audit import list_findings
 from app.decisions.matters.services.signed_paragraphs import check_correction
 from app.finance.budget import queries as budget_queries
-from app.finance.budget.services import outside
+from app.finance.budget.services import outside_adoption
 from app.funding.applications.domain.states import DecisionKind
 from app.funding.ledger.domain.entries import Measure
 from app.funding.ledger.queries import read_grants
@@ -284,7 +284,7 @@ def test_a_budget_is_not_registered_against_its_paragraph(db_session, clock, new
 
     def register(day: date):
         version = budget_queries.find_budget_year(db_session, BUDGET_YEAR).version_id
-        outside.record_external_adoption(
+        outside_adoption.record_external_adoption(
             db_session, actor=office.actor, budget=office.find_budget(), version=version, day=day, reference="§ 8"
         )
 

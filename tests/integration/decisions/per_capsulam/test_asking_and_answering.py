@@ -7,7 +7,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DatabaseError
 
 from app.association.accounts.domain.login_limits import Purpose
-from app.association.accounts.services import factors, passkeys
+from app.association.accounts.services import passkeys, second_factors
 from app.association.organisation.models import Setting
 from app.association.register import queries as register
 from app.association.register.domain.rulings import MatterRuling, Verdict
@@ -200,7 +200,7 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
     user = world.board_users[0]
     actor = actor_for(user)
     key = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
-    factors.add_passkey(
+    second_factors.add_passkey(
         db_session,
         actor=actor,
         password=PASSWORD,

@@ -7,7 +7,7 @@ import pytest
 from app.finance.budget import queries, services
 from app.finance.budget.domain.contribution_shares import Basis, Request
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import contributions, outside, proposal
+from app.finance.budget.services import contributions, outside_adoption, proposal
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services.frame import set_frame
 from tests.support.effects import record_effects, refused
@@ -69,7 +69,7 @@ class Treasurer:
         self.act(services.save_draft, budget, amounts=ore, **values)
 
     def adopt(self, budget, day=TODAY, reference="4"):
-        self.act(outside.record_external_adoption, budget, day=day, reference=reference)
+        self.act(outside_adoption.record_external_adoption, budget, day=day, reference=reference)
         return budget
 
     def read(self, budget):
@@ -253,7 +253,7 @@ def test_rule_frame_adoption_sets_the_frames_and_undoing_it_removes_them(db_sess
     with refused(db_session, "budget.future"):
         treasurer.adopt(budget, date(2017, 2, 16))
     with refused(db_session, "budget.stands"):
-        treasurer.act(outside.undo_external_adoption, budget)
+        treasurer.act(outside_adoption.undo_external_adoption, budget)
 
     with record_effects(db_session, "budget.", "frame.") as effects:
         treasurer.adopt(budget)
@@ -262,8 +262,8 @@ def test_rule_frame_adoption_sets_the_frames_and_undoing_it_removes_them(db_sess
         with refused(db_session, "budget.changed"):
             treasurer.adopt(budget)
         with refused(db_session, "budget.changed"):
-            treasurer.act(outside.undo_external_adoption, budget, version=1)
-        treasurer.act(outside.undo_external_adoption, budget)
+            treasurer.act(outside_adoption.undo_external_adoption, budget, version=1)
+        treasurer.act(outside_adoption.undo_external_adoption, budget)
 
     assert (budget.state, budget.reference, budget.decided_on, treasurer.frames) == (BudgetState.DRAFT, "", None, {})
     assert effects.audit == [
@@ -289,7 +289,7 @@ def test_rule_frame_a_plan_year_leaves_a_later_budget_and_an_entered_frame(db_se
     treasurer.adopt(second)
     assert treasurer.frames == {2018: 8, 2019: 0, 2020: 3}
     with refused(db_session, "budget.stands"):
-        treasurer.act(outside.undo_external_adoption, first)
+        treasurer.act(outside_adoption.undo_external_adoption, first)
 
 
 def test_a_held_version_is_locked_until_it_is_released(db_session, treasurer, director):

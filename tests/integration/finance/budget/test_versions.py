@@ -9,7 +9,7 @@ from app.association.register.services import cases as register_cases
 from app.decisions.matters.services import find_matter, late_rulings
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem, BudgetState
-from app.finance.budget.services import effects, outside, proposal
+from app.finance.budget.services import effects, outside_adoption, proposal
 from app.funding.ledger.domain.activities import build_project_activity
 from app.funding.rulings.queries.frame import list_frames
 from app.kernel.core.actor import Role
@@ -210,7 +210,7 @@ def test_services_refuse_unknown_meeting_and_blank_reference(desk):
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
         proposal.propose_budget(desk.session, meeting_id=99, **kwargs)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
-        outside.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **kwargs)
+        outside_adoption.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **kwargs)
 
 
 def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):

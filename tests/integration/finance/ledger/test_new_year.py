@@ -11,7 +11,7 @@ from app.finance.books import services as books
 from app.finance.books.domain.states import AccountChart
 from app.finance.budget import queries as budgets
 from app.finance.budget import services as drafting
-from app.finance.budget.services import outside
+from app.finance.budget.services import outside_adoption
 from app.finance.ledger import cli
 from app.finance.ledger.queries import list_accruals, read_ledger
 from app.finance.statements import queries as statements
@@ -59,7 +59,9 @@ class NewYear(Story):
         which = {"actor": self.actor, "budget": drafting.create_draft(self.session, actor=None, year=2017)}
         self.session.flush()
         version = budgets.find_budget_year(self.session, 2017).version_id
-        outside.record_external_adoption(self.session, version=version, day=clock.today(), reference="9", **which)
+        outside_adoption.record_external_adoption(
+            self.session, version=version, day=clock.today(), reference="9", **which
+        )
 
     def pay(self, kronor):
         session, initiative = self.session, self.initiative

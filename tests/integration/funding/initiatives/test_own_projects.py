@@ -18,7 +18,7 @@ from app.finance.budget import queries as budgets
 from app.finance.budget import services as budgeting
 from app.finance.budget.domain.pasted_budget import map_items_by_name
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import outside, proposal
+from app.finance.budget.services import outside_adoption, proposal
 from app.finance.ledger.queries import read_ledger
 from app.finance.statements.domain import checks
 from app.finance.statements.domain.tables import Column, Frozen, Item, PaperKind, build_amounts_table, total_item
@@ -315,7 +315,9 @@ def test_a_pasted_name_that_two_rows_have_is_asked_about(office):
 def test_a_locked_budget_keeps_the_former_name_and_every_draft_gets_the_new_one(office):
     session = office.session
     adopted = office.write_budget(2017, {"Teamet": 320_000})
-    outside.record_external_adoption(session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted))
+    outside_adoption.record_external_adoption(
+        session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted)
+    )
     held = office.write_budget(2018, {"Teamet": 330_000})
     proposal.hold_open_version(session, actor=office.actor, year=2018)
 
@@ -443,7 +445,9 @@ def test_a_draft_remarks_on_an_ended_project_and_keeps_its_money_until_the_offic
 def test_an_adopted_budget_keeps_an_ended_project_and_new_drafts_leave_it_out(office):
     session = office.session
     adopted = office.write_budget(2017, {"Teamet": 320_000})
-    outside.record_external_adoption(session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted))
+    outside_adoption.record_external_adoption(
+        session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted)
+    )
     office.describe(office.team, ends_on="2017-10-31")
 
     version = office.budget_args(adopted)["version"]
@@ -459,7 +463,7 @@ def test_an_adopted_budget_keeps_an_ended_project_and_new_drafts_leave_it_out(of
 
 def test_its_page_has_every_year_with_money(office):
     adopted = office.write_budget(2017, {"Teamet": 320_000})
-    outside.record_external_adoption(
+    outside_adoption.record_external_adoption(
         office.session, day=date(2016, 11, 25), reference="§ 4", **office.budget_args(adopted)
     )
     office.describe(office.team)

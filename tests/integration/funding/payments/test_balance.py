@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.finance.ledger.queries import list_accruals
-from app.finance.statements.domain.operations import build_initiative_amounts_table
+from app.finance.statements.domain.budget_comparison import build_initiative_amounts_table
 from app.funding.agreements.queries import in_force
 from app.funding.initiatives.queries.grants import list_planned_payments
 from app.funding.ledger.domain.entries import Ledger, Measure
@@ -18,7 +18,7 @@ from app.funding.payments.queries.costs import read_balance
 from app.funding.payments.routes.requests import list_approver_warnings
 from app.funding.payments.services import adjustments, requests
 from app.funding.reports import services as reports
-from app.funding.reports.domain.sheet import iter_money_warnings, name_used_field, sum_unused
+from app.funding.reports.domain.questions import iter_money_warnings, name_used_field, sum_unused
 from app.funding.reports.queries.schedules import get_schedule
 from app.funding.reports.queries.sheets import build_sheet
 from app.funding.rulings.queries.invariants import list_money_violations

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.finance.ledger.domain.year_end import list_accruals
+from app.finance.ledger.domain.reconciliation import list_accruals
 from app.finance.ledger.queries import read_cost_entries
 from app.funding.applications.domain.states import DecisionKind
 from app.funding.ledger.queries import read_entries

@@ -10,7 +10,7 @@ from sqlalchemy import delete
 
 from app.association.accounts import services as accounts
 from app.association.accounts.models import Totp
-from app.association.accounts.services import PersonFacts, factors
+from app.association.accounts.services import PersonFacts, second_factors
 from app.association.organisation.models import Seat
 from app.association.organisation.queries.seats import list_person_seats
 from app.association.organisation.services import association as association_services
@@ -153,7 +153,7 @@ def test_login_reset_by_colleague_needs_new_confirmation(desk, give_login):
     confirm(desk, desk.clerk, colleague)
     person_id = desk.users[colleague].person_id
     enrol(desk.session, desk.users[colleague])
-    factors.reset_second_factor(desk.session, actor=desk.actors[desk.clerk], person_id=person_id)
+    second_factors.reset_second_factor(desk.session, actor=desk.actors[desk.clerk], person_id=person_id)
     assert queries.find_unconfirmed(desk.session) == {person_id: {desk.world.administrator.person_id}}
 
 

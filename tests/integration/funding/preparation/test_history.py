@@ -16,7 +16,7 @@ from app.funding.preparation.domain import Ground
 from app.funding.preparation.services.board import agenda, briefs
 from app.funding.preparation.services.group_meeting import meetings
 from app.funding.preparation.services.opinions import member_opinions, rounds
-from app.funding.reports.queries.so_far import describe_results_so_far
+from app.funding.reports.queries.running_results import describe_results_so_far
 from app.funding.rulings.domain.ruling import get_cell_field_name
 from app.funding.rulings.queries import find_decision_in_effect
 from app.funding.rulings.queries.history import load_history

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from app.association.register.domain.rulings import Verdict
-from app.decisions.matters.services.between import review_ruling
+from app.decisions.matters.services.between_meetings import review_ruling
 from app.funding.agreements import services as agreements
 from app.funding.agreements.documents import get_agreement_context
 from app.funding.agreements.domain.states import SignedBy

@@ -6,7 +6,7 @@ from app.funding.applications.domain.states import ApplicationState
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
-from app.meetings.agenda.domain.items.headings import read_agenda
+from app.meetings.agenda.domain.items.pasted_agenda import read_agenda
 from app.meetings.agenda.queries.items.agenda import list_item_entities
 from app.meetings.agenda.services.items import agenda, headings, item_kinds
 from tests.factories import board

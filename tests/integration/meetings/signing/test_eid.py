@@ -8,7 +8,7 @@ from sqlalchemy import select
 
 from app.association.accounts.models import OutsideAttempt
 from app.association.accounts.services import attempts, confirmations
-from app.association.accounts.services.strong import confirm_strongly
+from app.association.accounts.services.authentication import confirm_strongly
 from app.documents.files.models import FileVersion
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_chain

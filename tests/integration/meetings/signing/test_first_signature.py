@@ -9,8 +9,8 @@ from app.association.accounts import queries as accounts
 from app.association.accounts import services as account_services
 from app.association.accounts.domain.second_factors import compute_totp_counter
 from app.association.accounts.models import Person, User
+from app.association.accounts.services.authentication import compute_totp_code
 from app.association.accounts.services.send_check import check_before_send
-from app.association.accounts.services.strong import compute_totp_code
 from app.association.reminders.services import send_urgent_reminders
 from app.kernel.core.clock import now
 from app.meetings.minutes import queries as minutes

@@ -13,7 +13,7 @@ from app.funding.applications import queries as applications
 from app.funding.applying.services import drafts, submissions
 from app.funding.payments.domain.requests import RequestContent
 from app.funding.payments.services import requests
-from app.funding.reports.domain.sheet import is_prose
+from app.funding.reports.domain.questions import is_prose
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import JobState

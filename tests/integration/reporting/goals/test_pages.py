@@ -14,7 +14,7 @@ from app.finance.books import services as bookkeeping
 from app.finance.books.domain.states import AccountChart
 from app.finance.budget import services
 from app.finance.budget.domain.plan import BudgetItem
-from app.finance.budget.services import outside
+from app.finance.budget.services import outside_adoption
 from app.finance.statements.domain.tables import PaperKind
 from app.funding.applications.domain.call_form import Rhythm
 from app.funding.reports import services as reporting
@@ -238,7 +238,7 @@ def adopt_budget(session, office):
     services.save_draft(session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which)
     session.flush()
     decided = {"day": date(2015, 11, 20), "reference": "§ 45"}
-    outside.record_external_adoption(session, version=year.version_id, **decided, **which)
+    outside_adoption.record_external_adoption(session, version=year.version_id, **decided, **which)
 
 
 def test_results_come_from_reports_surveys_and_books_and_stay_once_final(client, send, db_session, director):

@@ -7,7 +7,7 @@ import docx
 from sqlalchemy import select
 
 from app.association.accounts.domain.second_factors import compute_totp_counter
-from app.association.accounts.services.strong import compute_totp_code
+from app.association.accounts.services.authentication import compute_totp_code
 from app.association.organisation.models import Seat
 from app.association.reminders import services as reminders
 from app.kernel.core.clock import now

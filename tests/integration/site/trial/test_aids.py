@@ -7,7 +7,7 @@ from sqlalchemy import select, update
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.models import LoginSession, Totp, User
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.devtools.demo.people import load_association
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -79,7 +79,7 @@ def list_answering(app, client, message):
 def take_over(session, email, change):
     user = accounts.find_user_by_email(session, email)
     if change == "password":
-        user.password_hash = strong.hasher.hash("fyra ord utan samband")
+        user.password_hash = authentication.hasher.hash("fyra ord utan samband")
     elif change == "app":
         session.execute(update(Totp).filter_by(user_id=user.id).values(created_at=clock.now()))
     else:
@@ -181,9 +181,9 @@ def test_the_shown_code_works_twice_in_a_row(cast, client, db_session):
     karin = accounts.find_user_by_email(db_session, KARIN)
 
     for _ in range(2):
-        assert strong.verify_second_factor(db_session, karin, client.get("/demonstration/kod").text) == "totp"
+        assert authentication.verify_second_factor(db_session, karin, client.get("/demonstration/kod").text) == "totp"
     with pytest.raises(DomainError, match="wrong_demonstration_code"):
-        strong.verify_second_factor(db_session, karin, "000000")
+        authentication.verify_second_factor(db_session, karin, "000000")
 
 
 def test_the_signing_fields_are_supplied_only_for_a_published_login(cast, client, db_session):

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from app.association.accounts.models import Person, User
-from app.association.accounts.services import allocator, strong
+from app.association.accounts.services import allocator, authentication
 from tests.support import processes
 
 THREADS = 6
@@ -26,13 +26,13 @@ def print_growth() -> None:
 
     def choose_and_verify(_number: int) -> bool:
         together.wait()
-        user = User(password_hash=strong.hash_new_password(PASSWORD, person, "asa@alvbygden.example"))
-        return strong.verify_password(user, PASSWORD)
+        user = User(password_hash=authentication.hash_new_password(PASSWORD, person, "asa@alvbygden.example"))
+        return authentication.verify_password(user, PASSWORD)
 
     before = read_resident_kib()
     with ThreadPoolExecutor(THREADS) as pool:
         assert all(pool.map(choose_and_verify, range(THREADS)))
-        sys.stdout.write(f"{strong.hasher.memory_cost} {read_resident_kib() - before}")
+        sys.stdout.write(f"{authentication.hasher.memory_cost} {read_resident_kib() - before}")
 
 
 def test_threads_of_a_forked_process_keep_no_memory_of_the_real_hasher():

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.finance.books.documents import parse_books_file
-from app.finance.books.domain import book_tables, charts
+from app.finance.books.domain import book_tables, charts_of_accounts
 from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import BookMapping, BookOutcome, KeyFigures, LinePlacement, whole_kronor
@@ -22,9 +22,9 @@ STEPS = build_funded_activity("Stegen", initiative_id=7)
 def outcome(content: bytes, index: int = 0, chosen: dict[str, LinePlacement] | None = None) -> BookOutcome:
     """Return a year as the suggestions place it."""
     parsed = parse_books_file(content)
-    chart, year = charts.detect_chart(parsed), parsed.years[index]
+    chart, year = charts_of_accounts.detect_chart(parsed), parsed.years[index]
     keys = parsed.list_keys_to_place(0, "6")
-    places = {key: LinePlacement(charts.suggest_line(parsed, chart, key, LINES)) for key in keys}
+    places = {key: LinePlacement(charts_of_accounts.suggest_line(parsed, chart, key, LINES)) for key in keys}
     posts = BookMapping(places | (chosen or {}), LINES, parsed.names, "6").build_posts
     opening = BookOutcome(0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening)))
     return BookOutcome(0, year.ends_on, 0, compared=False, posts=posts(year), opening=opening)
@@ -121,18 +121,20 @@ def test_rule_place_an_account_without_a_place_meets_no_line():
     ],
 )
 def test_a_name_says_more_than_a_number_within_its_section(record, key, line):
-    assert charts.suggest_line(parse_books_file(sie(OPEN + record)), AccountChart.BAS, key, LINES) == line
+    assert charts_of_accounts.suggest_line(parse_books_file(sie(OPEN + record)), AccountChart.BAS, key, LINES) == line
 
 
 def test_a_chart_without_a_name_is_known_by_its_contributions():
-    assert charts.detect_chart(parse_books_file(sie(OPEN.replace("3980", "3511")))) is AccountChart.KOMMUN_BAS
+    assert (
+        charts_of_accounts.detect_chart(parse_books_file(sie(OPEN.replace("3980", "3511")))) is AccountChart.KOMMUN_BAS
+    )
 
 
 def test_an_initiative_is_suggested_only_when_one_is_meant():
     names_by_id = {1: "Steget", 2: "Steget fram", 3: "Arena"}
     names = ("STEGET FRAM", "Projekt Arena", "Steget fram 2", "")
 
-    assert [charts.suggest_initiative(name, names_by_id) for name in names] == [2, 3, None, None]
+    assert [charts_of_accounts.suggest_initiative(name, names_by_id) for name in names] == [2, 3, None, None]
 
 
 def test_half_kronor_are_rounded_away_from_zero():
@@ -144,4 +146,4 @@ def test_half_kronor_are_rounded_away_from_zero():
 def test_a_kommuns_koncernkonto_is_suggested_as_cash():
     parsed = ParsedFile("SIE 4", names={"1685": "Avräkning koncernkonto"})
 
-    assert charts.suggest_line(parsed, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"
+    assert charts_of_accounts.suggest_line(parsed, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"

@@ -7,8 +7,8 @@ import pytest
 from app.finance.books.domain.lines import INDIVIDUAL, OTHER_INCOME, STATE
 from app.finance.books.domain.outcome import KeyFigures
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
+from app.finance.ledger.domain.budget_follow_up import Pace, count_elapsed
 from app.finance.ledger.domain.history import build_history_chart
-from app.finance.ledger.domain.pace import Pace, count_elapsed
 from app.finance.ledger.domain.year_summary import Standing
 from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
 from app.funding.ledger.domain.entries import Stage

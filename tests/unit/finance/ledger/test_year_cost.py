@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.ledger.domain.year_end import Comparison, list_accruals, reconcile
+from app.finance.ledger.domain.reconciliation import Comparison, list_accruals, reconcile
 from app.funding.applications.domain.states import InitiativeDirection
 from app.funding.ledger.domain.activities import build_funded_activity
 from app.funding.ledger.domain.entries import Ending, Entry, Ledger, Stage

@@ -9,7 +9,15 @@ import pytest
 
 from app.finance.books.domain import book_tables
 from app.finance.books.domain.outcome import AccountPost
-from app.finance.statements.domain import accounts, checks, directions, earlier_form, fields, notes, thousands
+from app.finance.statements.domain import (
+    cash_flow,
+    checks,
+    cost_breakdown,
+    earlier_form,
+    notes,
+    prose_fields,
+    thousands,
+)
 from app.funding.figures.documents import build_workbook
 from app.funding.figures.domain import snapshots
 from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, build_count_cell
@@ -90,7 +98,7 @@ def test_the_balanskravsresultat_leaves_out_unrealised_gains():
         "adjusted": -264_000,
         "total": -264_000,
     }
-    values = {field.name: replace_nbsp(field.value or "") for field in fields.build_annual_report_fields(TABLES)}
+    values = {field.name: replace_nbsp(field.value or "") for field in prose_fields.build_annual_report_fields(TABLES)}
     assert values["balanskravsresultat"] == "−264 000 kr"
     assert values["balanskravsresultat.i_fjol"] == "32 400 kr"
 
@@ -189,7 +197,7 @@ def test_financial_audit_is_shown_separately_only_when_booked_separately():
 
 def test_a_part_of_a_year_has_no_notes_on_audit_or_cash_flow():
     part = build_outcome(2024, month=8, audit=5, depreciation=3)
-    keys = {note.key for note in notes.build_notes(accounts.Books(part, LAST, LINES))}
+    keys = {note.key for note in notes.build_notes(cash_flow.Books(part, LAST, LINES))}
     assert keys & {"note_audit", "note_non_cash", "note_depreciation"} == {"note_depreciation"}
 
 
@@ -238,7 +246,7 @@ def test_newer_tables_are_no_change_to_a_frozen_document():
 
 def test_last_years_cash_flow_begins_where_the_year_before_ended():
     earlier = build_outcome(2022, **OPENING | {"cash": 2_467_600})
-    flows = [accounts.build_cash_flow(accounts.Books(NOW, LAST, LINES, earlier=earlier))]
+    flows = [cash_flow.build_cash_flow(cash_flow.Books(NOW, LAST, LINES, earlier=earlier))]
     assert read_kronor_column(flows, "cash_flow", 1)["operating"] == 32_400
     assert flows[0].remark == ""
 
@@ -284,7 +292,7 @@ def test_a_unit_in_the_caption_is_changed_and_counts_are_left_alone():
 def test_a_cost_without_a_direction_has_its_own_row_and_counts_in_the_total():
     booked = build_outcome(2024, individual=500, structural=200, **{"own-10": 30})
 
-    table = directions.build_table(accounts.Books(booked, None, LINES, None))
+    table = cost_breakdown.build_table(cash_flow.Books(booked, None, LINES, None))
 
     kronor = read_kronor_column([table], "directions")
     assert kronor == {"individual": 500, "structural": 200, "unknown": 30, "total": 730}
@@ -295,4 +303,6 @@ def test_only_an_own_project_with_costs_is_asked_for_a_description():
     running = build_project_activity("Teamet", 2)
     booked = build_outcome(2024, AccountPost("4010", "Insatser", LINES["individual"], 500 * KR, running))
 
-    assert [missing.href for missing in directions.list_undescribed(booked, {idle: 7, running: 8})] == ["/insatser/8"]
+    assert [missing.href for missing in cost_breakdown.list_undescribed(booked, {idle: 7, running: 8})] == [
+        "/insatser/8"
+    ]

@@ -8,8 +8,8 @@ import pytest
 from app.finance.books.domain.checks import OpeningGap
 from app.finance.books.domain.outcome import AccountPost, KeyFigures
 from app.finance.budget.domain.contribution_shares import MemberShare
-from app.finance.ledger.domain.year_end import reconcile
-from app.finance.statements.domain import accounts, checks, fields, notes, operations
+from app.finance.ledger.domain.reconciliation import reconcile
+from app.finance.statements.domain import budget_comparison, cash_flow, checks, notes, prose_fields
 from app.finance.statements.domain.initiatives import (
     Participation,
     PreviousParticipation,
@@ -67,7 +67,7 @@ def test_assets_and_loans_appear_in_cash_flow_and_investments():
 
 
 def test_without_investments_there_is_one_sentence():
-    sentence = accounts.build_investments(accounts.Books(NOW, None, LINES))
+    sentence = cash_flow.build_investments(cash_flow.Books(NOW, None, LINES))
     assert sentence == "Förbundet har inte gjort några investeringar under 2024."
 
 
@@ -115,7 +115,7 @@ def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_w
 
 def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
     years = [KeyFigures(2022, result=-50 * KR, equity=400 * KR), KeyFigures(2021, equity=500 * KR)]
-    table = operations.build_overview_table([*years, KeyFigures(2020)])
+    table = budget_comparison.build_overview_table([*years, KeyFigures(2020)])
     (fault,) = checks.check_sums([table])
     assert table.columns[1:] == ("2022", "2021")
     assert (fault.stops, fault.href) == (False, "/bokforing/nyckeltal")
@@ -168,9 +168,9 @@ def test_fields_say_what_the_tables_say():
     all_tables = build_tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650))
     field_values = map_field_values(
         [
-            *fields.build_book_fields(all_tables),
-            *fields.build_annual_report_fields(all_tables),
-            *fields.build_year_fields(2024),
+            *prose_fields.build_book_fields(all_tables),
+            *prose_fields.build_annual_report_fields(all_tables),
+            *prose_fields.build_year_fields(2024),
         ]
     )
     assert (
@@ -185,7 +185,7 @@ def test_fields_say_what_the_tables_say():
             "ar.nasta": "2025",
         }.items()
     )
-    assert set(map_field_values(fields.build_book_fields([])).values()) == {None}
+    assert set(map_field_values(prose_fields.build_book_fields([])).values()) == {None}
 
 
 def build_participation(women, men, *, goal_result=("", "10 av 10, bland dem Åsa", 10, 10)):
@@ -217,7 +217,7 @@ def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_repo
     assert get_row_texts(annex_tables, "reasons.Arbete") == ["10"]
     assert get_row_texts(annex_tables, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10 (100 %)", "Uppnått"]
     assert (
-        map_field_values(fields.build_participation_fields(build_participation(20, 8)))["andel.kvinnor"]
+        map_field_values(prose_fields.build_participation_fields(build_participation(20, 8)))["andel.kvinnor"]
         == "20 av 28 deltagare (71 %)"
     )
 
@@ -226,7 +226,7 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
     annex_tables = Statements(PaperKind.ANNUAL, 2024, {"initiatives": build_annex(build_participation(20, 3))}).tables
     assert get_row_texts(annex_tables, "participants.total")[:3] == ["23", "dolt", "dolt"]
     assert checks.Cells(annex_tables).value("participants.total", 2) is None
-    field_values = map_field_values(fields.build_participation_fields(build_participation(20, 3)))
+    field_values = map_field_values(prose_fields.build_participation_fields(build_participation(20, 3)))
     assert [field_values[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [None] * 3
 
 
@@ -272,8 +272,10 @@ def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     }
     now = build_outcome(2024, build_initiative_post(1, 600), state=1000, rent=100, suppliers=100, **more)
     cell = checks.Cells(build_tables(now, LAST)).at(row)
-    amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
-    accounts_total = operations.build_accounts_table(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
+    amount = budget_comparison.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
+    accounts_total = (
+        budget_comparison.build_accounts_table(cash_flow.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
+    )
     assert accounts_total == (-cell.value if row == "costs.total" else cell.value)
 
 
@@ -289,7 +291,7 @@ def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
     assert get_row_texts(all_tables, "costs.initiative-1") == ["600", "–"]
     assert get_row_texts(all_tables, "costs.total") == ["600", "450"]
     assert all_tables[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
-    assert map_field_values(fields.build_book_fields(all_tables))["insatser.med_kostnad"] == "1"
+    assert map_field_values(prose_fields.build_book_fields(all_tables))["insatser.med_kostnad"] == "1"
 
 
 def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
@@ -341,7 +343,7 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
     def remark(ore):
         more = build_outcome(2023, rent=1, audit=1)
         costs = replace(more, posts=tuple(post._replace(ore=post.ore + ore) for post in more.posts))
-        return checks.add_rounding_note(notes.build_notes(accounts.Books(costs, None, LINES))[1]).remark
+        return checks.add_rounding_note(notes.build_notes(cash_flow.Books(costs, None, LINES))[1]).remark
 
     assert (remark(40), remark(10)) == (checks.ROUNDING_NOTE, "")
 
@@ -360,16 +362,16 @@ def test_the_driftredovisning_notes_rounding_across_a_row_and_from_last_year(
     now = build_outcome(2024, build_post("cash", opening - cost), build_post("rent", cost))
     budget = statements.build_expected("Budget 2024", {"rent": 200})
     budget = replace(budget, entries=[entry._replace(ore=entry.ore + budget_ore) for entry in budget.entries])
-    books = accounts.Books(now, build_outcome(2023, build_post("cash", opening)), LINES)
+    books = cash_flow.Books(now, build_outcome(2023, build_post("cash", opening)), LINES)
 
-    table = checks.add_rounding_note(operations.build_operating_table(books, budget, None))
+    table = checks.add_rounding_note(budget_comparison.build_operating_table(books, budget, None))
 
     assert table.remark.endswith(checks.ROUNDING_NOTE) is is_noted
 
 
 def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
     part, same = build_outcome(2024, month=8, state=500), build_outcome(2023, month=8, state=450)
-    all_tables = notes.build_notes(accounts.Books(part, LAST, LINES, same))
+    all_tables = notes.build_notes(cash_flow.Books(part, LAST, LINES, same))
     assert all_tables[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
     assert get_row_texts(all_tables, "note_1.total") == ["500", "450", "900"]
     assert all_tables[2].columns[1:] == ("2024-08-31", "2023-12-31")
@@ -452,7 +454,7 @@ def test_a_projects_salaries_are_not_compared_in_silence_with_a_year_that_was_no
     now = build_outcome(2024, AccountPost("7210", "Löner", LINES["staff"], 600 * KR, initiative(1)), state=1000)
 
     def read_remark(before):
-        return operations.build_operating_table(accounts.Books(now, before, LINES), None, None).remark
+        return budget_comparison.build_operating_table(cash_flow.Books(now, before, LINES), None, None).remark
 
     assert "Bokföringen för 2023 är inte uppdelad på insatser" in read_remark(LAST)
     assert "inte uppdelad" not in read_remark(build_outcome(2023, build_initiative_post(1, 500)))
@@ -462,7 +464,7 @@ def test_only_a_project_with_income_of_its_own_is_shown_net():
     grant = AccountPost("3985", "ESF", LINES["other_income"], 450 * KR, initiative(1))
     now = build_outcome(2024, grant, build_initiative_post(1, 600), build_initiative_post(2, 70), state=1000)
 
-    table = operations.build_project_results_table(accounts.Books(now, None, LINES))
+    table = budget_comparison.build_project_results_table(cash_flow.Books(now, None, LINES))
 
     assert [(row.label, *(cell.value // KR for cell in row.cells)) for row in table.rows] == [
         ("Växthuset", 450, -600, -150),

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.finance.books.domain.outcome import Contingencies
-from app.finance.statements.domain import checks, earlier_form, fields
+from app.finance.statements.domain import checks, earlier_form, prose_fields
 from app.finance.statements.domain.tables import Frozen
 from app.funding.figures.domain.exhibits import Cell, Row, Table, Unit
 from tests.factories.statements import KR, build_expected, build_outcome, build_tables, get_row_texts, replace_nbsp
@@ -127,7 +127,7 @@ def test_rows_that_are_empty_in_both_years_are_left_out_and_their_fields_are_zer
     assert [cell.text for cell in sheet.rows[-1].cells] == ["Inga", "–"]
     assert sheet.remark.endswith("Uppgift om panter och ansvarsförbindelser saknas för 2023-12-31.")
     assert get_row_texts(tables, "income_statement.cost") == []
-    values = {field.name: field.value and replace_nbsp(field.value) for field in fields.build_book_fields(tables)}
+    values = {field.name: field.value and replace_nbsp(field.value) for field in prose_fields.build_book_fields(tables)}
     assert [values[name] for name in ("kostnader", "likvida_medel", "kostnader.i_fjol")] == ["0 kr", "0 kr", None]
 
 

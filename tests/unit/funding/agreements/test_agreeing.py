@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain.default_plans import build_default_payments, build_default_reports
+from app.funding.agreements.domain.default_schedule import build_default_payments, build_default_reports
 from app.funding.agreements.domain.terms import PlannedPayment, PlannedReport, Terms, check_terms, follow_ruling
 from app.funding.applications.domain.budget import ApplicationBudget, Cost
 

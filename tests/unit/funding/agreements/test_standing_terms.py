@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from app.association.organisation.domain.grant_terms import PaymentRhythm
-from app.funding.agreements.domain.default_plans import ReportRules, build_default_reports, build_payments
+from app.funding.agreements.domain.default_schedule import ReportRules, build_default_reports, build_payments
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.named_days import find_named_days
 

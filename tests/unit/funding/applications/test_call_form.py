@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from app.funding.agreements.domain.default_plans import build_default_reports
+from app.funding.agreements.domain.default_schedule import build_default_reports
 from app.funding.applications.domain.answer_diff import format_answers
 from app.funding.applications.domain.call_form import (
     FILES,

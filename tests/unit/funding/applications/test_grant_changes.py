@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.agreements.domain.default_plans import (
+from app.funding.agreements.domain.default_schedule import (
     build_changed_payments,
     build_changed_reports,
     build_default_reports,

@@ -8,7 +8,7 @@ import pytest
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState
 from app.funding.applying.domain.receipt import ExpectedSchedule
-from app.funding.casework.domain.journey import (
+from app.funding.casework.domain.next_steps import (
     ApplicantAction,
     ApplicantFacts,
     build_applicant_steps,

@@ -14,7 +14,7 @@ from app.funding.reports.domain.acceptance import (
     validate_statement,
 )
 from app.funding.reports.domain.periods import Period
-from app.funding.reports.domain.sheet import Sheet, map_used_by_line
+from app.funding.reports.domain.questions import Sheet, map_used_by_line
 from app.kernel.core.errors import DomainError
 
 LINE = ("Övrigt", 2026)

@@ -7,7 +7,7 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.agreements.domain.default_plans import build_default_reports
+from app.funding.agreements.domain.default_schedule import build_default_reports
 from app.funding.agreements.domain.terms import PlannedReport
 from app.funding.reports.domain.periods import Period, ReportState, compute_periods, get_write_blocker
 

@@ -6,7 +6,6 @@ from datetime import date
 import pytest
 
 from app.funding.agreements.domain.terms import GrantedLine
-from app.funding.figures.domain.display import hide_small_groups
 from app.funding.figures.domain.goals import (
     JudgedGoal,
     describe_counted_time,
@@ -16,10 +15,11 @@ from app.funding.figures.domain.goals import (
     recompute_goal,
 )
 from app.funding.figures.domain.measures import BreakdownChoice, Listing, merge_with_default_choices
+from app.funding.figures.domain.small_groups import hide_small_groups
 from app.funding.reports.domain.error_messages import SENTENCES
 from app.funding.reports.domain.periods import Period, ReportState, validate_extension
+from app.funding.reports.domain.questions import Sheet, check_report, iter_money_warnings
 from app.funding.reports.domain.results import compute_participant_results
-from app.funding.reports.domain.sheet import Sheet, check_report, iter_money_warnings
 from app.kernel.core.errors import DomainError
 
 SPRING = Period(1, date(2024, 1, 1), date(2024, 6, 30), date(2024, 8, 15), final=False)

@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 
 import app
-from app.finance.statements.domain.fields import build_participation_fields
 from app.finance.statements.domain.initiatives import Participation, ReportedInitiative, build_annex
+from app.finance.statements.domain.prose_fields import build_participation_fields
 from app.funding.figures.domain.exhibits import Chapter, iter_tables
 from app.funding.figures.domain.goals import JudgedGoal, compute_result
 from app.funding.figures.domain.measures import FigureCount, Gender, Measure, merge_with_default_choices

@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from app.funding.figures.domain.goals import GoalVerdict
 from app.funding.figures.domain.measures import FigureCount, Gender, Measure, merge_with_default_choices
 from app.kernel.core.errors import DomainError
-from app.reporting.goals.domain import chapters, gender, goals, require_valid_texts
-from app.reporting.goals.domain.gender import Pair
+from app.reporting.goals.domain import chapters, gender_index, goals, require_valid_texts
+from app.reporting.goals.domain.gender_index import Pair
 from app.reporting.goals.domain.goals import YARDSTICKS, Area, Bound, Reading
 from app.reporting.goals.domain.participants import aggregate_participants
 
@@ -192,9 +192,9 @@ MEASURES_2020 = [
 
 
 def test_rule_even_the_gender_index_of_2020_is_91():
-    comparisons = [gender.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020]
+    comparisons = [gender_index.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020]
 
-    assert gender.compute_index(comparisons) == Reading("91 (10 av 11 mått)", 91)
+    assert gender_index.compute_index(comparisons) == Reading("91 (10 av 11 mått)", 91)
     assert [n for n, comparison in enumerate(comparisons) if not comparison.even] == [1]
     assert plain(comparisons[0].women) == "415 av 914 personer (45 %)"
     assert comparisons[9].women == "Fler än 39 av 44 svarande"  # 43 of 44 tells of one woman
@@ -220,20 +220,20 @@ def test_rule_even_the_gender_index_of_2020_is_91():
     ],
 )
 def test_rule_even_at_its_limits(source, pair, women, even):
-    comparison = gender.compare_genders("Mått", source, pair, 5)
+    comparison = gender_index.compare_genders("Mått", source, pair, 5)
 
     assert (plain(comparison.women), comparison.even) == (women, even)
-    assert bool(gender.build_gender_table([comparison]).remark) is (even is None)
-    assert (gender.compute_index([comparison]).value is None) is (even is None)
+    assert bool(gender_index.build_gender_table([comparison]).remark) is (even is None)
+    assert (gender_index.compute_index([comparison]).value is None) is (even is None)
 
 
 def test_typed_gender_numbers_are_whole():
     both = {"women": 3, "men": 2, "women_whole": 9}
 
-    assert gender.parse_entered_pair("seats", both) == Pair(3, 2)
-    assert gender.parse_entered_pair("participants", both) is gender.parse_entered_pair("seats", {}) is None
-    assert get_error_code(gender.parse_entered_pair, "difference", both) == "social.no_counts"
-    assert get_error_code(gender.parse_entered_pair, "difference", both | {"men_whole": 1}) == "social.over_whole"
+    assert gender_index.parse_entered_pair("seats", both) == Pair(3, 2)
+    assert gender_index.parse_entered_pair("participants", both) is gender_index.parse_entered_pair("seats", {}) is None
+    assert get_error_code(gender_index.parse_entered_pair, "difference", both) == "social.no_counts"
+    assert get_error_code(gender_index.parse_entered_pair, "difference", both | {"men_whole": 1}) == "social.over_whole"
 
 
 # 2020 by platform, women and men: participants, new; to work (with extratjänst), studies, other

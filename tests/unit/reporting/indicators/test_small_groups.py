@@ -5,9 +5,9 @@ from dataclasses import replace
 from hypothesis import given, seed
 from hypothesis import strategies as st
 
-from app.funding.figures.domain.display import format_share, reveals_persons
 from app.funding.figures.domain.goals import GoalResult
 from app.funding.figures.domain.measures import Gender
+from app.funding.figures.domain.small_groups import format_share, reveals_persons
 from app.reporting.goals.domain.goals import build_persons_reading
 from app.reporting.indicators.domain.entries import REGISTER, FigureEntry
 from app.reporting.indicators.domain.key_figures import Share

@@ -45,9 +45,9 @@ from app.funding.rulings import queries
 from app.funding.rulings.domain import terms as ruling_terms
 from app.funding.rulings.domain.ruling import OUTCOMES, Ruling, Subject
 from app.funding.rulings.queries.agenda import find_placement
-from app.funding.rulings.queries.cautions import list_ruling_cautions
 from app.funding.rulings.queries.frame import list_frame_uses
 from app.funding.rulings.queries.invariants import list_money_violations
+from app.funding.rulings.queries.warnings import list_ruling_cautions
 from app.funding.rulings.services import decisions, proposals, revisions
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor

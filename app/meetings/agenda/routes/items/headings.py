@@ -12,7 +12,7 @@ from app.kernel.http.forms import Form
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import forms
 from app.meetings.agenda.domain.items.agenda import ItemKind, StandingPart
-from app.meetings.agenda.domain.items.headings import quote_headings
+from app.meetings.agenda.domain.items.pasted_agenda import quote_headings
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.routes import get_authorized_meeting, pages

@@ -25,7 +25,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda import queries, routes, services
 from app.meetings.agenda.domain.items import agenda
 from app.meetings.agenda.domain.items.agenda import ItemKind, Origin, WaitingReason
-from app.meetings.agenda.domain.items.headings import quote_headings
+from app.meetings.agenda.domain.items.pasted_agenda import quote_headings
 from app.meetings.agenda.domain.meeting.change_notices import Audience, list_names
 from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, OPENED
 from app.meetings.agenda.forms import (

@@ -20,7 +20,7 @@ from app.meetings.agenda.domain.items.agenda import (
     default_proposal,
 )
 from app.meetings.agenda.domain.items.case_links import names_report
-from app.meetings.agenda.domain.items.headings import PastedItem, is_subheading, leaves_name_blank
+from app.meetings.agenda.domain.items.pasted_agenda import PastedItem, is_subheading, leaves_name_blank
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries.items import agenda as item_queries
 from app.meetings.agenda.services.items import agenda

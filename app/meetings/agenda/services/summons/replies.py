@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts_queries
 from app.association.accounts.domain.login_limits import FAILURE_WINDOW, FAILURES_PER_ADDRESS, hash_token
-from app.association.accounts.services import strong
+from app.association.accounts.services import authentication
 from app.association.organisation import queries as organisation_queries
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
@@ -343,7 +343,7 @@ def _find_reply_by_other_key(session: Session, key: str) -> Reply | None:
 
 def count_unknown_token(session: Session, address: str) -> None:
     """Count a failed attempt with an unknown reply link against a network address."""
-    strong.record_failure(session, {_throttle_key(address): FAILURES_PER_ADDRESS})
+    authentication.record_failure(session, {_throttle_key(address): FAILURES_PER_ADDRESS})
 
 
 def _throttle_key(address: str) -> str:

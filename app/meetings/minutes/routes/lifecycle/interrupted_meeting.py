@@ -18,7 +18,7 @@ from app.kernel.database import db
 from app.kernel.http import ui
 from app.kernel.http.authz import requires
 from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redirect_to
-from app.meetings.agenda.domain.items.headings import quote_headings
+from app.meetings.agenda.domain.items.pasted_agenda import quote_headings
 from app.meetings.agenda.domain.meeting.change_notices import Audience, Recipient, list_names
 from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN, MeetingState
 from app.meetings.agenda.policies import PLAN_MEETINGS

@@ -14,7 +14,7 @@ from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.finance.budget import queries as budget_queries
 from app.finance.budget.domain.plan import BudgetState
-from app.finance.budget.services import outside
+from app.finance.budget.services import outside_adoption
 from app.kernel.core import clock
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.locking import minutes_lock
@@ -117,7 +117,9 @@ def _get_budget_arguments(office, budget):
 def register_outside(office, budget, days_ago):
     (case,) = (case for case in office.cases if case.is_budget)
     day = clock.today() - timedelta(days=days_ago)
-    outside.record_external_adoption(office.session, day=day, reference="§ 8", **_get_budget_arguments(office, budget))
+    outside_adoption.record_external_adoption(
+        office.session, day=day, reference="§ 8", **_get_budget_arguments(office, budget)
+    )
     if any(m.day == day and m.decides and m.state not in {*BEFORE_OPENING, "cancelled"} for m in office.meetings):
         raise BrokenInvariant([("I13", f"registered from outside for the meeting of {day}")])
     signed = [paragraph for paragraph in office.paragraphs if paragraph.is_signed]
@@ -131,7 +133,7 @@ def _list_registered_budgets(office):
 
 @action(4, _list_registered_budgets)
 def undo_outside(office, case):
-    outside.undo_external_adoption(office.session, **_get_budget_arguments(office, office.find_budget()))
+    outside_adoption.undo_external_adoption(office.session, **_get_budget_arguments(office, office.find_budget()))
     case.settlement = None
 
 

@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 
 from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL, STRUCTURAL
 from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
-from app.finance.statements.domain.accounts import Books, format_period_heading
+from app.finance.statements.domain.cash_flow import Books, format_period_heading
 from app.finance.statements.domain.tables import Column, Item, MissingInput, build_amounts_table, total_item
-from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.domain.prose import Caveat, ProseField
+from app.funding.figures.domain.small_groups import compute_percent
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity
 from app.kernel.core.money import NBSP, sum_by_key
 

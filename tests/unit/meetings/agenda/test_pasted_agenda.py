@@ -4,7 +4,7 @@ import pytest
 
 from app.meetings.agenda.domain.items.agenda import ItemKind
 from app.meetings.agenda.domain.items.heading_words import read_kind
-from app.meetings.agenda.domain.items.headings import read_agenda
+from app.meetings.agenda.domain.items.pasted_agenda import read_agenda
 
 LONG_HEADING = "Samverkan kring personer utan sjukpenninggrundande inkomst"
 

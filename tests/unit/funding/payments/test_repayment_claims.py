@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.funding.payments.domain.account import Account, Key, LineAccount
-from app.funding.payments.domain.claim_years import follow_repayments, revise_claims, sum_claimed_by_year
 from app.funding.payments.domain.debt import OpenClaim
+from app.funding.payments.domain.repayment_claims import follow_repayments, revise_claims, sum_claimed_by_year
 
 BY_YEAR = st.dictionaries(st.integers(2017, 2019), st.integers(1, 50))
 

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.ledger.domain.year_end import Comparison, build_accruals_table
+from app.finance.ledger.domain.reconciliation import Comparison, build_accruals_table
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements.domain.tables import PaperKind
 from app.funding.ledger.domain.entries import Ledger, Stage

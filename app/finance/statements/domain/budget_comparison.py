@@ -19,10 +19,10 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, KeyFigures, format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.ledger.domain.rows import LedgerRow
-from app.finance.statements.domain.accounts import Books, activity_row_key, format_period_heading
+from app.finance.statements.domain.cash_flow import Books, activity_row_key, format_period_heading
 from app.finance.statements.domain.tables import HEADINGS, UNKNOWN, Column, Item, build_amounts_table, total_item
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, build_per_cent_cell
+from app.funding.figures.domain.small_groups import format_count
 from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, Activity, label_activities
 from app.funding.ledger.domain.balance import Balance
 from app.funding.ledger.domain.entries import Entry, Ledger, Measure, Stage

@@ -7,7 +7,7 @@ from flask import jsonify, make_response, render_template, request, url_for
 
 from app.association.accounts import queries
 from app.association.accounts.domain import login_limits
-from app.association.accounts.domain.outside import AttemptPurpose, ConfirmationNeeded, compute_nonce
+from app.association.accounts.domain.external_identities import AttemptPurpose, ConfirmationNeeded, compute_nonce
 from app.association.accounts.routes import pages
 from app.association.accounts.routes.login_pages import read_kept_fields
 from app.association.accounts.routes.sessions import BROWSER_SECRET

@@ -3,13 +3,13 @@
 from collections.abc import Iterable, Iterator, Mapping
 
 from app.finance.books.domain.outcome import format_whole_kronor
+from app.finance.statements.domain.budget_comparison import DEVIATION
 from app.finance.statements.domain.checks import LAST_YEAR, Cells
 from app.finance.statements.domain.initiatives import Participation
-from app.finance.statements.domain.operations import DEVIATION
-from app.funding.figures.domain.display import compute_percent, format_count, format_share
 from app.funding.figures.domain.exhibits import Table
 from app.funding.figures.domain.goals import describe_goals_reached
 from app.funding.figures.domain.prose import ProseField
+from app.funding.figures.domain.small_groups import compute_percent, format_count, format_share
 from app.kernel.core.money import NBSP
 
 # Name, cell and description; each has a twin for last year. Costs are shown as positive.

@@ -7,7 +7,7 @@ from datetime import date, timedelta
 from app.finance.books.domain.lines import FINANCIAL_ASSETS, BookLine, StatementSection, line_url_slug
 from app.finance.books.domain.outcome import BookOutcome, accounts_path, is_year_end
 from app.finance.budget.domain.plan import fold_name
-from app.finance.statements.domain.movements import Movements, equipment_value, line_amount, securities_value
+from app.finance.statements.domain.asset_movements import Movements, equipment_value, line_amount, securities_value
 from app.finance.statements.domain.tables import HEADINGS, Column, Exhibit, Item, build_amounts_table, total_item
 from app.funding.figures.domain.exhibits import Table
 from app.funding.ledger.domain.activities import Activity

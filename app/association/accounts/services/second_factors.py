@@ -9,7 +9,7 @@ from app.association.accounts import notifications, queries
 from app.association.accounts.domain.login_limits import Purpose
 from app.association.accounts.domain.second_factors import build_otpauth_uri, format_in_groups, normalize_code
 from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
-from app.association.accounts.services import identities, passkeys, sessions, strong
+from app.association.accounts.services import authentication, identities, passkeys, sessions
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -39,17 +39,17 @@ def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
     Raises:
         DomainError: ``accounts.totp_exists``, or the password is wrong.
     """
-    user = strong.confirm_password(session, actor=actor, password=password)
+    user = authentication.confirm_password(session, actor=actor, password=password)
     factors = queries.load_second_factors(session, user.id)
     if factors.app_ready:
         raise DomainError("accounts.totp_exists")
-    _store_secret(session, user.id, strong.generate_secret())
+    _store_secret(session, user.id, authentication.generate_secret())
 
 
 def _store_secret(session: Session, user_id: int, secret: str) -> None:
     """Replace the user's authenticator app with a new, unconfirmed secret."""
     session.execute(delete(Totp).where(Totp.user_id == user_id))
-    session.add(Totp(user_id=user_id, secret=strong.encrypt_secret(secret), created_at=clock.now()))
+    session.add(Totp(user_id=user_id, secret=authentication.encrypt_secret(secret), created_at=clock.now()))
     session.flush()
 
 
@@ -60,7 +60,7 @@ def _get_unconfirmed_totp(session: Session, actor: Actor) -> Totp:
 
 def get_unconfirmed_secret(session: Session, *, actor: Actor) -> str:
     """Return the base32 secret that awaits its first code; raises NotFound if none does."""
-    return strong.decrypt_secret(_get_unconfirmed_totp(session, actor).secret)
+    return authentication.decrypt_secret(_get_unconfirmed_totp(session, actor).secret)
 
 
 def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
@@ -72,7 +72,7 @@ def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
         DomainError: on ``code``, when it is not what the app shows.
     """
     totp = _get_unconfirmed_totp(session, actor)
-    strong.use_app_code(session, totp, normalize_code(code))
+    authentication.use_app_code(session, totp, normalize_code(code))
     totp.confirmed_at = clock.now()
     _record_own_action(session, actor, "add_totp", "lade till en autentiseringsapp för tvåstegsinloggning")
     return _finish_enrolment(session, actor)
@@ -92,11 +92,11 @@ def enrol_and_confirm(
     if queries.has_second_factor(session, actor.user_id):
         raise DomainError("accounts.has_second_factor")
     if password is not None:
-        strong.confirm_password(session, actor=actor, password=password)
+        authentication.confirm_password(session, actor=actor, password=password)
     _store_secret(session, actor.user_id, secret)
     codes = confirm_totp(session, actor=actor, code=code)
     method = "login_totp" if password is None else "password_totp"
-    return strong.build_assurance(session, queries.get_user(session, actor.user_id), method), codes
+    return authentication.build_assurance(session, queries.get_user(session, actor.user_id), method), codes
 
 
 def add_passkey(session: Session, *, actor: Actor, password: str, name: str, credential: str) -> list[str]:
@@ -105,7 +105,7 @@ def add_passkey(session: Session, *, actor: Actor, password: str, name: str, cre
     Raises:
         DomainError: the password is wrong, or what :func:`passkeys.register_passkey` raises.
     """
-    strong.confirm_password(session, actor=actor, password=password)
+    authentication.confirm_password(session, actor=actor, password=password)
     passkey = passkeys.register_passkey(session, actor=actor, name=name, credential=credential)
     _record_own_action(session, actor, "add_passkey", f"lade till passnyckeln {passkey.name}")
     return _finish_enrolment(session, actor)
@@ -117,13 +117,13 @@ def _finish_enrolment(session: Session, actor: Actor) -> list[str]:
         update(LoginSession).where(LoginSession.user_id == actor.user_id, LoginSession.limited).values(limited=False)
     )
     unused_code_count = queries.load_second_factors(session, actor.user_id).recovery_codes
-    return [] if unused_code_count else strong.create_recovery_codes(session, actor.user_id)
+    return [] if unused_code_count else authentication.create_recovery_codes(session, actor.user_id)
 
 
 def _reauthenticate(session: Session, actor: Actor, *, password: str, code: str = "", assertion: str = "") -> int:
     """Check the password and a second factor or recovery code; return the user id."""
-    user = strong.confirm_password(session, actor=actor, password=password)
-    strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
+    user = authentication.confirm_password(session, actor=actor, password=password)
+    authentication.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
     return user.id
 
 
@@ -179,7 +179,7 @@ def renew_recovery_codes(session: Session, /, *, actor: Actor, **credentials: st
     """
     user_id = _reauthenticate(session, actor, **credentials)
     _record_own_action(session, actor, "renew_recovery_codes", "skapade nya reservkoder")
-    return strong.create_recovery_codes(session, user_id)
+    return authentication.create_recovery_codes(session, user_id)
 
 
 def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int) -> None:

@@ -12,9 +12,9 @@ from typing import Any
 from app.funding.agreements.domain.terms import GrantedLine
 from app.funding.figures.domain import goals as goal_rules
 from app.funding.figures.domain import measures
-from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
 from app.funding.figures.domain.measures import BreakdownChoice, FigureCount, Gender, Listing, Measure
+from app.funding.figures.domain.small_groups import format_count
 from app.funding.payments.domain.account import Key
 from app.funding.payments.domain.carry_over import share_unused
 from app.funding.reports.domain.acceptance import ReportedCosts

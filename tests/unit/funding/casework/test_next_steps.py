@@ -6,7 +6,7 @@ import pytest
 
 from app.funding.agreements.domain.states import AgreementState
 from app.funding.applications.domain.states import ApplicationEvent, ApplicationOutcome, ApplicationState
-from app.funding.casework.domain.journey import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
+from app.funding.casework.domain.next_steps import NextStepFacts, ProgressFacts, build_office_steps, list_next_steps
 
 S, E = ApplicationState, ApplicationEvent
 BEGUN, SENT = date(2016, 12, 1), date(2017, 1, 13)

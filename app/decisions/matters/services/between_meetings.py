@@ -10,7 +10,7 @@ from app.association.register.domain.authority import DelegateRuling
 from app.association.register.domain.rulings import MatterRuling, MatterStage, RuledMatter, Verdict
 from app.association.register.services.hooks import find_funding_case, list_recusal_hints
 from app.decisions.matters.queries.appeals import is_ruling_annulled
-from app.decisions.matters.queries.between import map_ruling_decisions
+from app.decisions.matters.queries.between_meetings import map_ruling_decisions
 from app.decisions.matters.services.matter import Matter, find_matter
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day

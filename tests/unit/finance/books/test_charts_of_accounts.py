@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.finance.books.domain import charts
+from app.finance.books.domain import charts_of_accounts
 from app.finance.books.domain.bookkeeping_file import Balances, ParsedFile, is_balance_account
 from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.states import AccountChart
@@ -78,26 +78,26 @@ def ledger_of(chart, rows=ACCOUNTS, *, declared="", named=True):
 def test_every_account_is_offered_its_line(chart):
     parsed = ledger_of(chart)
     expected = {row[COLUMNS[chart]]: row[4] for row in ACCOUNTS}
-    assert {key: charts.suggest_line(parsed, chart, key, LINES) for key in expected} == expected
+    assert {key: charts_of_accounts.suggest_line(parsed, chart, key, LINES) for key in expected} == expected
 
 
 @pytest.mark.parametrize("chart", COLUMNS)
 @pytest.mark.parametrize("declared", ["", "EUBAS97", "BAS2010"])
 @pytest.mark.parametrize("named", [True, False])
 def test_the_accounts_tell_the_chart_whatever_the_file_calls_it(chart, declared, named):
-    assert charts.detect_chart(ledger_of(chart, declared=declared, named=named)) is chart
+    assert charts_of_accounts.detect_chart(ledger_of(chart, declared=declared, named=named)) is chart
 
 
 def test_contributions_on_an_unusual_account_do_not_decide_the_chart():
     rows = [row for row in ACCOUNTS if row[4] in {"staff", "rent"}]
     rows.append(("3980", "3510", "Driftbidrag", -1, ""))
-    assert [charts.detect_chart(ledger_of(chart, rows)) for chart in COLUMNS] == [*COLUMNS]
+    assert [charts_of_accounts.detect_chart(ledger_of(chart, rows)) for chart in COLUMNS] == [*COLUMNS]
 
 
 def test_a_file_shares_its_accounts_only_with_one_that_names_them_alike():
     bas, kommun_bas = ledger_of(AccountChart.BAS), ledger_of(AccountChart.KOMMUN_BAS)
-    assert charts.shares_most_accounts(bas, ledger_of(AccountChart.BAS, ACCOUNTS[5:]))
-    assert not charts.shares_most_accounts(bas, kommun_bas)
+    assert charts_of_accounts.shares_most_accounts(bas, ledger_of(AccountChart.BAS, ACCOUNTS[5:]))
+    assert not charts_of_accounts.shares_most_accounts(bas, kommun_bas)
 
 
 @pytest.mark.parametrize("chart", COLUMNS)
@@ -117,12 +117,14 @@ def test_other_money_from_the_state_is_no_members_contribution(chart):
         ("3555", "3991", "Bidrag till kommunikation", -1_000, "other_income"),
     ]
     parsed = ledger_of(chart, rows)
-    assert [charts.suggest_line(parsed, chart, row[COLUMNS[chart]], LINES) for row in rows] == [row[4] for row in rows]
+    assert [charts_of_accounts.suggest_line(parsed, chart, row[COLUMNS[chart]], LINES) for row in rows] == [
+        row[4] for row in rows
+    ]
 
 
 def test_a_tax_account_without_a_balance_is_offered_the_debts():
     parsed = ledger_of(AccountChart.BAS, [("2710", "2710", "Personalens källskatt", 0, "")])
-    assert charts.suggest_line(parsed, AccountChart.BAS, "2710", LINES) == "taxes"
+    assert charts_of_accounts.suggest_line(parsed, AccountChart.BAS, "2710", LINES) == "taxes"
 
 
 @pytest.mark.parametrize(

@@ -12,12 +12,12 @@ import flask
 from flask import Response, flash, g, render_template, request
 
 from app.association.accounts import queries
-from app.association.accounts.domain import login_limits, outside
-from app.association.accounts.domain.outside import AttemptPurpose, Identity
+from app.association.accounts.domain import external_identities, login_limits
+from app.association.accounts.domain.external_identities import AttemptPurpose, Identity
 from app.association.accounts.domain.providers import Provider
 from app.association.accounts.forms import LoginForm, SecondStepForm
 from app.association.accounts.models import OutsideAttempt
-from app.association.accounts.routes import pages, visits
+from app.association.accounts.routes import pages, provider_redirect
 from app.association.accounts.routes.login_pages import (
     HOME,
     KEPT_PREFIX,
@@ -50,7 +50,7 @@ _REFUSAL_BY_ERROR = dict.fromkeys(_CANCELLED, "outside.cancelled") | {
 def outside_answer(provider_id: str) -> ViewResponse:
     """Handle an identity provider's callback: GET shows a button, POST finishes it."""
     provider = providers.get_client(provider_id).provider
-    reference = visits.compute_reference(request.args.get("state", ""))
+    reference = provider_redirect.compute_reference(request.args.get("state", ""))
     attempt = attempts.find_attempt(db.session(), reference)
     if attempt is None or attempt.provider != provider_id:
         if target := _find_target_of_other_tab():
@@ -85,14 +85,14 @@ def _return_with_error(
     if continuation.fields is not None:
         form = LoginForm(formdata=None, prefix="again")
         return form.render("association/accounts/login_again.html", **_build_kept_form_context(continuation))
-    return redirect_within_site(visits.build_return_url(purpose, continuation))
+    return redirect_within_site(provider_redirect.build_return_url(purpose, continuation))
 
 
 def _find_target_of_other_tab() -> str:
     """Return where a login was going that this browser began before it logged in in another tab."""
     if current_actor() is None or FORMER_BROWSER_SECRET not in flask.session:
         return ""
-    reference = visits.compute_reference(request.args.get("state", ""), FORMER_BROWSER_SECRET)
+    reference = provider_redirect.compute_reference(request.args.get("state", ""), FORMER_BROWSER_SECRET)
     attempt = attempts.find_attempt(db.session(), reference)
     if attempt is None or attempt.purpose is not AttemptPurpose.LOGIN or attempt.used_at is not None:
         return ""
@@ -154,10 +154,10 @@ def _finish_attempt(provider: Provider, attempt: OutsideAttempt, continuation: C
     if attempt.user_id is not None and (actor is None or actor.user_id != attempt.user_id):
         raise DomainError("outside.other_login")
     token = _redeem_code(provider, attempt)
-    nonce = outside.compute_nonce(attempt.salt, attempt.bound_to)
+    nonce = external_identities.compute_nonce(attempt.salt, attempt.bound_to)
     try:
-        identity = outside.validate_claims(provider, token.claims, nonce=nonce, begun_at=attempt.created_at)
-    except outside.MissingClaimError as error:
+        identity = external_identities.validate_claims(provider, token.claims, nonce=nonce, begun_at=attempt.created_at)
+    except external_identities.MissingClaimError as error:
         names = ", ".join(sorted(token.claims))  # never the values, which may hold a personnummer
         log.warning("[%s] Svaret saknar %s i läsbar form. Det har: %.500s", provider.id, error.claim, names)
         raise

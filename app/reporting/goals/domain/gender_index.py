@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from app.funding.figures.domain.display import HIDDEN, compute_percent, format_share
 from app.funding.figures.domain.exhibits import Cell, Row, Table
 from app.funding.figures.domain.goals import GoalResult
+from app.funding.figures.domain.small_groups import HIDDEN, compute_percent, format_share
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP
 from app.reporting.goals.domain import goals

@@ -21,8 +21,8 @@ from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import format_whole_kronor, whole_kronor
 from app.finance.ledger.domain.outlook import Outlook
 from app.finance.ledger.domain.rows import LedgerRow
-from app.funding.figures.domain.display import compute_percent, format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
+from app.funding.figures.domain.small_groups import compute_percent, format_count
 from app.funding.ledger.domain.activities import Activity
 from app.funding.ledger.domain.entries import Ledger, Measure, Stage
 from app.kernel.core.money import NBSP

@@ -10,7 +10,7 @@ from wtforms import BooleanField
 
 from app.association.register.domain.authority import DelegateRuling
 from app.association.register.domain.rulings import MatterRuling, TermType, Verdict
-from app.decisions.matters.services.between import (
+from app.decisions.matters.services.between_meetings import (
     Review,
     find_delegate_ruling,
     list_case_warnings,
