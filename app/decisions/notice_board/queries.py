@@ -436,8 +436,13 @@ def _select_appeal_facts() -> Select[*tuple[Any, ...]]:
 
 def get_appeal_period(session: Session, version_id: int) -> AppealPeriod:
     """Return the appeal period of one frozen version of the minutes."""
-    rows = session.execute(_select_appeal_facts().where(MinutesVersion.id == version_id)).all()
+    rows = db.fetch_rows(session, _select_version_appeal_facts(version_id=version_id)).all()
     return _compute_period(rows, public=False)
+
+
+@prepared
+def _select_version_appeal_facts(*, version_id: int) -> Statement:
+    return _select_appeal_facts().where(MinutesVersion.id == version_id)
 
 
 def map_appeal_periods(session: Session, *, only_active: bool = False) -> dict[int, AppealPeriod]:

@@ -4,6 +4,7 @@ Widths are in digits. They follow Arial Bold, so plain text gets a little to spa
 """
 
 import re
+from itertools import repeat
 
 WORD_CELL_MARGINS = 220  # twips, both sides together, in a table that the template draws
 MAX_UNBROKEN = 30  # anything wider is an address or a checksum, and has to be broken
@@ -38,7 +39,7 @@ def get_digit_width(font: str, size: int) -> float:
 
 def measure(text: str) -> float:
     """Return the width of the text's longest line."""
-    return max((sum(_WIDTHS.get(char, _OTHER_WIDTH) for char in line) for line in text.splitlines()), default=0)
+    return max((sum(map(_WIDTHS.get, line, repeat(_OTHER_WIDTH))) for line in text.splitlines()), default=0)
 
 
 def measure_unbroken(text: str) -> float:

@@ -18,6 +18,7 @@ from app.documents.word.validation import list_omitted_fields
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
+from app.kernel.database import memo
 from app.kernel.database.storage import get_storage
 
 _EXAMPLE_CREATED_AT = datetime(2017, 1, 1, tzinfo=UTC)  # fixed, so that previews can be cached
@@ -46,7 +47,8 @@ def render_document(
     defaults to the kind's own, dated now. ``as_delivered`` passes over the office's own template.
     """
     properties = properties or kind.properties(context, clock.now())
-    docx = read_branded_template(queries.get_current_stationery(session), kind, context, as_delivered=as_delivered)
+    stationery = memo.memoize_in_batch(session, "stationery", lambda: queries.get_current_stationery(session))
+    docx = read_branded_template(stationery, kind, context, as_delivered=as_delivered)
     mark = mark or marks.mark_draft(clock.now())
     return render(
         docx, context, properties=properties, vocabulary=kind.vocabulary, mark=mark, read_picture=_read_picture
