@@ -40,7 +40,7 @@ from tests.conftest import build_settings, prepare_app
 from tests.support import people, releases
 from tests.support.html_client import HtmlClient, Page, form_values
 from tests.support.installations import empty_app, run
-from tests.support.paper import confirm_attendance
+from tests.support.paper import confirm_attendance, decline_follow_up
 from tests.support.paragraphs import page_of
 
 pytestmark = releases.OLDER
@@ -438,6 +438,7 @@ def test_an_open_paragraph_is_asked_about_at_the_lock(upgrade):
     assert site.list_obstacles() == {(5, "freeze.unconfirmed")}
     submit(site.office, page_of(fifth), fifth, do="confirm")
     confirm_attendance(site.office, lock)
+    decline_follow_up(site.office, lock)  # release 2 did not tie the att-sats to its uppdrag, which stays
     submit(site.office, lock)
     site.sign_on_paper()
 
