@@ -12,7 +12,8 @@ _GENDERS = {
 }
 _TOTAL = {"alla": expected("Antal sammanlagt.")}
 _SPENDING = {"beviljat": expected("Beviljat belopp."), "anvant": expected("Använt enligt insatsägaren.")}
-_BUDGET_LINE = {**_ROW_LABEL, **_SPENDING, "kvar": expected("Beviljat minus använt.")}
+_USABLE = {"beviljat": expected("Beviljat, efter det som har omfördelats och återförts.")}
+_BUDGET_LINE = {**_ROW_LABEL, **_SPENDING, **_USABLE, "kvar": expected("Beviljat minus använt.")}
 _YEAR_AMOUNTS = {**_SPENDING, "prognos": expected("Prognos för hela året.")}
 _PARTICIPANTS = {
     **_ROW_LABEL,
@@ -104,7 +105,7 @@ LAGET = DocumentKind(
 
 
 _AMOUNTS = {
-    "beviljat": expected("Beviljat, efter det som har omfördelats och återförts."),
+    **_USABLE,
     "tidigare": expected("Rekvirerat tidigare."),
     "nu": expected("Det som rekvireras nu."),
     "kvar": expected("Kvar efter den här rekvisitionen."),

@@ -196,7 +196,7 @@ class Sheet:
 
     @property
     def forecast_year_ore(self) -> int:
-        """The öre agreed for the year of the forecast."""
+        """The öre that may be used in the year of the forecast."""
         return sum(line.ore for line in self.granted if line.year == self.forecast_year)
 
     @property
