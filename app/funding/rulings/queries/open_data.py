@@ -13,7 +13,7 @@ from app.decisions.matters.queries.appeals import has_appeals, list_court_doubts
 from app.decisions.public_minutes.queries import map_masked_paragraphs
 from app.funding.applications.domain.states import GRANTED
 from app.funding.applications.models import Application, Submission
-from app.funding.applications.queries import get_answers
+from app.funding.applications.queries import get_answers, preload_answers
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.rulings.domain.open_data import PublicGrant, is_amount_in_text
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
@@ -67,6 +67,8 @@ def list_public_grants(
         statement = statement.where(extract("year", Application.decided_on) == year)
     if among is not None:
         statement = statement.where(Application.id.in_(among))
+    rows = session.execute(statement).all()
+    preload_answers(session, [row.Application.id for row in rows if not row.content])
     masked_texts = _map_masked_texts(session)
     return [
         _build_public_grant(
@@ -79,7 +81,7 @@ def list_public_grants(
             cause=row.cause or "",
             in_court=_find_court_doubt(session, row.Application) if row.has_appeals else None,
         )
-        for row in session.execute(statement).all()
+        for row in rows
     ]
 
 
