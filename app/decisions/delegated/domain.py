@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, timedelta
 from enum import StrEnum
 
-from app.kernel.core.actor import is_auditor, is_board, is_office, permission
+from app.kernel.core.actor import is_auditor, is_board, is_office, is_signed_in, permission
 from app.kernel.core.errors import DomainError
 
 
@@ -84,4 +84,5 @@ def format_label(kind: DecisionKind, number: int, year: int) -> str:
 
 
 READ_DELEGATED = permission("delegation.read", is_office, is_board, is_auditor)
+FOLLOW_DELEGATED = permission("delegation.follow", is_signed_in)  # an e-mail's link; the view checks the rest
 REGISTER_DELEGATED = permission("delegation.register", is_office)

@@ -3,7 +3,7 @@
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain.matters import CasePanel
@@ -18,7 +18,7 @@ from app.kernel.core.panels import PanelLink
 from app.kernel.core.todo import Task
 from app.kernel.database import audit_log, db, secrecy
 from app.kernel.http import ui
-from app.kernel.http.authz import require_actor, requires
+from app.kernel.http.authz import authorize, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, download_stored, flash_and_redirect, redirect_to
 from app.kernel.text.swedish import capfirst, pluralize
 from app.meetings.agenda import queries as agenda_queries
@@ -153,17 +153,21 @@ def _register_from_form(session: Session, form: DecisionForm, replaced: Delegate
 
 
 @pages.get("/<int:decision_id>")
-@requires(domain.READ_DELEGATED)
+@requires(domain.FOLLOW_DELEGATED)
 def decision(decision_id: int) -> ViewResponse:
-    """Show one decision as it was written, and where it was notified."""
-    session = db.session()
+    """Show one decision as it was written, and where it was notified. An e-mail to the decider links here."""
+    session, actor = db.session(), require_actor()
     stored_decision = queries.get_decision(session, decision_id)
-    is_office = require_actor().may(domain.REGISTER_DELEGATED)
+    if stored_decision.decided_by_id == actor.person_id and not actor.may(domain.READ_DELEGATED):
+        flash(f"Ditt uppdrag har upphört. Kontakta kansliet om du vill läsa {stored_decision.label}.", "info")
+        return redirect_to("overview.index")
+    authorize(domain.READ_DELEGATED, stored_decision)
+    is_office = actor.may(domain.REGISTER_DELEGATED)
     may_correct = is_office and services.find_correctable_ruling(session, stored_decision) is not None
     return render_template(
         "decisions/delegated/decision.html",
         decision=stored_decision,
-        delegation_rules=list_delegation_rules(session, require_actor(), stored_decision.decided_on),
+        delegation_rules=list_delegation_rules(session, actor, stored_decision.decided_on),
         correction=map_corrections(session, [stored_decision]).get(stored_decision.id),
         may_correct=may_correct or (is_office and services.is_replaceable(session, stored_decision)),
         matter_path=get_matter(session, stored_decision.case_id).path if may_correct else "",
