@@ -62,7 +62,10 @@ def _relock_minutes(browser: Browser, places: Places, words: str) -> FormRespons
     """Unlock the minutes that are to be attested, and lock them again as a new version."""
     meeting = f"/sammantraden/{places.frozen}"
     browser.send(f"{meeting}/justering", "las-upp", **{"las-upp-reason": words})
-    return browser.send(f"{meeting}/las")
+    response = browser.send(f"{meeting}/las")
+    if "Stämmer närvaron?" in response.text:  # the demonstration locks without answering it
+        browser.send(f"{meeting}/las", "svar-i-marginalen")
+    return response
 
 
 def _ask_for_pdf(browser: Browser, places: Places, _words: str) -> FormResponse:
