@@ -236,7 +236,7 @@ def test_file_whose_content_does_not_match_its_extension_is_rejected(open_house,
     helena.goto(AGENDA, "Dagordning")
     agenda.open_item(helena, seed_summons.ITEMS[6].heading)
 
-    agenda.attach(helena, {"Planen.pdf": b"MZ\x90 program"})
+    agenda.attach(helena, {"Planen.pdf": b"MZ\x90\x00\x03\x00\x00\x00 program"})
 
     helena.expect_text("Filen Planen.pdf går inte att läsa")
     expect(helena.page.get_by_role("link", name=re.compile(r"Bilaga \d+ Planen"))).to_have_count(0)

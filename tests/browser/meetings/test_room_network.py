@@ -138,7 +138,7 @@ def test_a_copy_that_somebody_has_written_over_is_shown_beside_the_other_text(op
     expect(helena.page.get_by_label("Din text")).to_have_text("Helenas rader på tåget.")
 
 
-def test_local_copies_are_nobody_elses_and_go_away_at_logout(open_house: Callable[..., House]) -> None:
+def test_local_copies_are_nobody_elses_and_hold_the_logout_until_discarded(open_house: Callable[..., House]) -> None:
     house = open_house(load_meeting_in_session)
     helena = open_meeting_mode(house)
     block_post_requests(helena)
@@ -151,7 +151,13 @@ def test_local_copies_are_nobody_elses_and_go_away_at_logout(open_house: Callabl
     helena.goto(ROOM, "Mötesläge")
     expect(helena.field(NOTES)).to_have_text("")
     expect(helena.page.get_by_text("som inte hann sparas")).to_have_count(0)
+    acts.open_user_menu(helena.page)
+    helena.page.get_by_role("button", name="Logga ut").click()
+    expect(helena.page.get_by_text("av en annan användare")).to_be_visible()
+    expect(helena.page.get_by_text("Bara för Helena")).to_have_count(0)
     assert len(list_local_copies(helena)) == 1
+
+    helena.page.get_by_role("button", name="Ta bort kopian").click()
     acts.open_user_menu(helena.page)
     helena.press("Logga ut", "Logga in")
     assert list_local_copies(helena) == []

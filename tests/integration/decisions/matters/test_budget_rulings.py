@@ -240,6 +240,8 @@ def test_a_change_that_has_no_field_becomes_an_addition_and_keeps_its_vote(sitti
     assert "gör om yrkandet till ett tillägg" in sitting._lock().words
 
     sitting.submit(f"yrkande/{motion.removeprefix('motion')}", kind="addition")
+    (proposition,) = sitting.paragraph.deliberation.propositions  # the vote's form recorded it
+    sitting.submit(f"proposition/{proposition.id}", finding=f"{REJECTION}-{motion}")
     sitting.submit(f"omrostning/{ballot.id}", sides=f"{REJECTION}-{motion}")
     sitting.save(do="confirm")
     sitting.attest()
