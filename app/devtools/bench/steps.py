@@ -24,10 +24,17 @@ from app.kernel.core import clock
 from app.meetings.agenda.domain.meeting.states import MeetingState
 
 APPLICATIONS, OTHER_ITEMS, IN_GROUP = 4, 16, 10
+_HOUR = 15  # after the meeting's close, which cannot be entered in advance
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
     """Play the steps several times from the same data. The first time only compiles templates and statements."""
+    with clock.frozen_at(clock.local_now().replace(hour=_HOUR)):
+        plays = _play_repeatedly(folder)
+    yield from map(bench.choose_median_row, zip(*plays[1:], strict=True))
+
+
+def _play_repeatedly(folder: Path) -> list[list[BenchRow]]:
     app = bench.create_throwaway_app(folder)
     with bench.seeding_session(app) as session:
         round_ = _seed(session)
@@ -37,7 +44,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
         for _ in range(1 + bench.STARTS):
             seed.backup(database)
             plays.append(list(_play(client, round_)))
-    yield from map(bench.choose_median_row, zip(*plays[1:], strict=True))
+    return plays
 
 
 def _seed(session: Session) -> Preparation:
