@@ -15,6 +15,7 @@ from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
+from zipfile import ZipFile
 
 from flask import Flask
 from PIL import Image, ImageOps
@@ -177,7 +178,8 @@ def _open_page(chromium: Browser, address: str, login: str, width: int, height: 
 def _take_front_picture(page: Page) -> None:
     page.goto(FRONT_PAGE, wait_until="networkidle")
     screen = Image.open(io.BytesIO(page.screenshot()))
-    pdf = to_pdf(page.request.get(FRONT_DOCUMENT).body(), suffix=".docx")
+    with ZipFile(io.BytesIO(page.request.get(FRONT_DOCUMENT).body())) as files:  # the minutes, then their rättelse
+        pdf = to_pdf(files.read(files.namelist()[0]), suffix=".docx")
     sheet = ImageOps.contain(Image.open(io.BytesIO(page_images.render_page(pdf, 1) or b"")), screen.size)
     left, right = (ImageOps.expand(part, border=2, fill="darkgray") for part in (screen, sheet))
     picture = Image.new("RGB", (left.width + _FRONT_GAP + right.width, left.height), "white")
