@@ -8,8 +8,7 @@ import pytest
 
 from app.funding.applying.domain import limits
 from app.funding.applying.services import collaborators, questions, submissions
-from app.funding.calls.domain import sign_up_limits
-from app.funding.calls.services import CallFacts, create_call, publish_call
+from app.funding.calls.services import CallFacts, create_call, publish_call, sign_ups
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import LimitReached
 from app.kernel.http import rate_limits
@@ -42,7 +41,7 @@ def test_sign_ups_are_counted_by_ipv6_network_and_for_the_installation(
     facts = CallFacts("Medel", "Text", "", date(2017, 1, 1), None, open_to_all=True)
     call = create_call(db_session, actor=director, facts=facts)
     publish_call(db_session, actor=director, call_id=call.id)
-    lower_limit(monkeypatch, sign_up_limits, "SIGN_UPS_IN_ALL", 11)
+    lower_limit(monkeypatch, sign_ups, "SIGN_UPS_IN_ALL", 11)
 
     def sign_up(address):
         name = {"given_name": "Nora", "family_name": "Ny", "email": f"{len(outbox())}@a.example"}
