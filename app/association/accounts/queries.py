@@ -214,9 +214,13 @@ def find_user_by_email(session: Session, email: str) -> User | None:
 
 
 def has_login(session: Session, address: str) -> bool:
-    has_address = func.lower(Person.email) == names.normalize_email(address)
-    statement = select(User.id).join(User.person).where(has_address, User.closed_at.is_(None), User.is_activated)
-    return session.scalar(statement.limit(1)) is not None
+    return db.fetch_rows(session, _select_logins(address=names.normalize_email(address))).first() is not None
+
+
+@prepared
+def _select_logins(*, address: str) -> Statement:
+    has_address = func.lower(Person.email) == address
+    return select(User.id).join(User.person).where(has_address, User.closed_at.is_(None), User.is_activated)
 
 
 def get_user(session: Session, user_id: int) -> User:

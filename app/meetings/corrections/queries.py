@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db
+from app.kernel.database.prepared_statements import execute, prepared
 from app.meetings.agenda.domain.meeting.states import AGENDA_OPEN
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.corrections.domain.correction import FIRST_PAGE
@@ -105,9 +106,14 @@ def get_correction(session: Session, *, meeting_id: int, number: int) -> Correct
 
 def list_files_correcting(session: Session, file_version_id: int) -> Sequence[FileVersion]:
     """List the rättelser of a file, if it is signed minutes or a signed §: as locked, filled in or scanned."""
+    return execute(session, _select_files_correcting(file_version_id=file_version_id)).scalars().all()
+
+
+@prepared
+def _select_files_correcting(*, file_version_id: int) -> Select[FileVersion]:
     statement = _select_corrected_files().subquery()
     file_ids = select(statement.c.correcting_id).where(statement.c.corrected_id == file_version_id)
-    return session.scalars(select(FileVersion).where(FileVersion.id.in_(file_ids)).order_by(FileVersion.id)).all()
+    return select(FileVersion).where(FileVersion.id.in_(file_ids)).order_by(FileVersion.id)
 
 
 def list_open_annexes(session: Session, correction: Correction) -> Sequence[Annex]:

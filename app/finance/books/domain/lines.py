@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import cached_property
 
 
 class StatementSection(StrEnum):
@@ -29,7 +30,7 @@ class StatementSection(StrEnum):
         """Whether the section belongs to the balance sheet (balansräkning)."""
         return self in ASSETS or self in DEBTS or self is StatementSection.EQUITY
 
-    @property
+    @cached_property
     def sign(self) -> int:
         """The factor that turns a booked amount (credit negative) into a note's amount."""
         return 1 if self in ASSETS or self in _COSTS else -1

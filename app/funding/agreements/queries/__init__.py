@@ -15,6 +15,7 @@ from app.funding.applications.queries import list_application_chain
 from app.kernel.core.money import sum_by_key
 from app.kernel.database import memo
 from app.kernel.database.audit_log import StateChange
+from app.kernel.database.prepared_statements import execute, prepared
 
 
 def find_application_id_by_file(session: Session, file_id: int) -> int | None:
@@ -40,18 +41,20 @@ def list_accepted_signatories(session: Session) -> Sequence[str]:
 def find_agreement(session: Session, application_id: int) -> Agreement | None:
     """Return the application's agreement, unless there is none or it was given up."""
     key = f"agreement of {application_id}"
-    return memo.memoize(session, key, lambda: session.scalar(_select_agreements([application_id])))
+    return memo.memoize(session, key, lambda: execute(session, _select_agreements(ids=[application_id])).scalar())
 
 
 def preload_agreements(session: Session, application_ids: Sequence[int]) -> None:
-    by_application = {row.application_id: row for row in session.scalars(_select_agreements(application_ids))}
+    agreements = execute(session, _select_agreements(ids=application_ids)).scalars()
+    by_application = {row.application_id: row for row in agreements}
     memo.preload(session, "agreement of", {key: by_application.get(key) for key in application_ids})
 
 
-def _select_agreements(application_ids: Sequence[int]) -> Select[Agreement]:
+@prepared
+def _select_agreements(*, ids: Sequence[int]) -> Select[Agreement]:
     return (
         select(Agreement)
-        .where(Agreement.application_id.in_(application_ids), Agreement.state != AgreementState.GIVEN_UP)
+        .where(Agreement.application_id.in_(ids), Agreement.state != AgreementState.GIVEN_UP)
         .options(
             selectinload(Agreement.reports),
             selectinload(Agreement.payments),
