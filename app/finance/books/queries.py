@@ -129,9 +129,8 @@ def _load_books_in_use(session: Session, first_year: int, last_year: int) -> lis
         def make_placement(line: str | None, activity_id: int | None) -> LinePlacement:
             return LinePlacement(line, activities.get(activity_id))
 
-        placements = db.fetch_rows(session, _select_placements(book_ids=[*placements_by_book])).all()
-        for book_id, key, line, activity_id in placements:
-            placements_by_book[book_id][key] = make_placement(line, activity_id)
+        for row in db.fetch_tuples(session, _select_placements(book_ids=[*placements_by_book])):
+            placements_by_book[row.book_id][row.key] = make_placement(row.line, row.activity_id)
         for year in uncached_years:
             year_books = (book for book in books_in_use if book.ends_on.year == year)
             books_by_year[year] = [_PlacedBook(book, placements_by_book[book.id], activities) for book in year_books]
