@@ -132,15 +132,19 @@ class Sources:
         return replace(self, entries=entries)
 
     def hindsight(self, year: int) -> str:
-        """Describe how accurate last year's forecast was at this time of year, or return ""."""
+        """Describe how accurate last year's forecast was at this time of year.
+
+        Returns "" until the whole year is booked: payments through Klubba may be a small part.
+        """
         today, previous_year = clock.today(), year - 1
-        if previous_year >= today.year or date(previous_year, 12, 31) not in self.periods:
+        booked = self.periods.get(date(previous_year, 12, 31))
+        if previous_year >= today.year or booked is None:
             return ""
         is_leap_day = (today.month, today.day) == (2, 29)
         day = date(
             previous_year, *((today.month, today.day - is_leap_day) if year == today.year else _INTERIM_MONTH_DAY)
         )
-        return describe_forecast_accuracy(self.outlook(previous_year), self.outlook(previous_year, day))
+        return describe_forecast_accuracy(self.outlook(previous_year, day), booked.total(StatementSection.COST))
 
 
 def read_outlook(session: Session, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None) -> Outlook:

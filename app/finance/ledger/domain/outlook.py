@@ -336,13 +336,10 @@ def build_outlook(
     return Outlook(year, full_ledger, rows, booked_to, budget)
 
 
-def describe_forecast_accuracy(final: Outlook, earlier: Outlook) -> str:
-    """Describe how far an earlier cost forecast was from the booked outcome.
-
-    Returns "" until the whole year is booked: payments through Klubba may be a small part.
-    """
-    expected, outcome = (earlier.total(StatementSection.COST), final.total(StatementSection.COST, Stage.BOOKED))
-    if not (final.closed and earlier.ledger.as_of and expected and outcome):
+def describe_forecast_accuracy(earlier: Outlook, outcome: int) -> str:
+    """Describe how far an earlier cost forecast was from ``outcome``, the whole year's booked cost in öre."""
+    expected = earlier.total(StatementSection.COST)
+    if not (earlier.ledger.as_of and expected and outcome):
         return ""
     error = abs(expected - outcome)
     deviation = f"{compute_percent(error, abs(outcome))}{NBSP}% för {'hög' if expected > outcome else 'låg'}"

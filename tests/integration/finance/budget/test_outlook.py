@@ -130,6 +130,16 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, initi
     assert queries.name_budget_using_line(desk.session, "audit") == ""
 
 
+def test_a_forecast_is_not_judged_until_its_whole_year_is_booked(desk, initiative, clock):
+    clock.stop("2018-08-20T12:00")
+    import_books(desk, date(2017, 8, 31))
+    assert read_follow_up(desk.session, 2018).sources.hindsight(2018) == ""
+
+    import_books(desk, date(2017, 12, 31))
+    verdict = read_follow_up(desk.session, 2018).sources.hindsight(2018)
+    assert "Bokfört blev 52 000 kr" in " ".join(verdict.split())
+
+
 def test_both_tables_compare_the_books_with_the_grant_on_their_last_day(desk, initiative):
     desk.draft(2017, "300 000")
     form = desk.client.get("/budget/2017/1/andra").form()

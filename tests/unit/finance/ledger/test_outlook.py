@@ -118,30 +118,24 @@ def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budg
 
 
 @pytest.mark.parametrize(
-    ("booked_to", "outcome", "expected_ending"),
+    ("booked_kronor", "expected_ending"),
     [
-        (YEAR_END, {"booked": 160}, "Bokfört blev 160 kr. Prognosen var 40 kr eller 25 % för hög."),
-        (YEAR_END, {"booked": 250}, "Bokfört blev 250 kr. Prognosen var 50 kr eller 20 % för låg."),
-        (YEAR_END, {"booked": 200}, "Prognosen stämde."),
+        (160, "Bokfört blev 160 kr. Prognosen var 40 kr eller 25 % för hög."),
+        (250, "Bokfört blev 250 kr. Prognosen var 50 kr eller 20 % för låg."),
+        (200, "Prognosen stämde."),
     ],
 )
-def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome, expected_ending):
+def test_last_years_forecast_is_judged_by_what_was_known_then(booked_kronor, expected_ending):
     entries = [
         *build_entries(STEPS, date(2026, 1, 5), granted=250),
         *build_entries(STEPS, AUTUMN, owner_estimate=200),
         *build_entries(STEPS, date(2026, 9, 1), owner_estimate=160),
     ]
-    now = outlook([*entries, *build_entries(STEPS, **outcome)], booked_to)
 
-    assert " ".join(describe_forecast_accuracy(now, outlook(entries, as_of=AUTUMN)).split()).endswith(expected_ending)
-    assert describe_forecast_accuracy(now, outlook(entries, as_of=date(2026, 1, 4))) == ""
+    verdict = describe_forecast_accuracy(outlook(entries, as_of=AUTUMN), 100 * booked_kronor)
 
-
-def test_a_forecast_is_not_judged_until_its_year_is_booked():
-    entries = build_entries(STEPS, date(2026, 1, 5), granted=250)
-    now = outlook([*entries, *build_entries(STEPS, paid=3)])
-
-    assert describe_forecast_accuracy(now, outlook(entries, as_of=AUTUMN)) == ""
+    assert " ".join(verdict.split()).endswith(expected_ending)
+    assert describe_forecast_accuracy(outlook(entries, as_of=date(2026, 1, 4)), 100 * booked_kronor) == ""
 
 
 def test_a_name_never_joins_two_activities_but_the_office_is_asked():
