@@ -67,7 +67,7 @@ KLUBBAS_OWN = Statement(
         "Programmets utvecklare provar varje sida mot WCAG 2.1 nivå AA med ett automatiskt verktyg, i tre bredder. "
         "Sidorna och dokumenten har inte provats av personer som använder hjälpmedel."
     ),
-    assessed_on=date(2027, 1, 5),
+    assessed_on=date(2027, 1, 9),
 )
 """Shown until the association saves its own. Reviewed, and dated anew, for each release."""
 
