@@ -300,10 +300,11 @@ def test_a_page_is_shown_before_a_long_annex_is_parsed(db_session, place, office
 def test_members_who_ask_together_share_one_result_and_hold_up_no_other_page(
     app, db_session, place, office, parsed, path
 ):
-    annex_files.add_annex(db_session, filename="Rapport.pdf", content=build_pdf(path, *[WORD] * 39), **place)
+    content = build_pdf(f"{db_session.bind.name} {path}", *[WORD] * 39)  # new to this process, which keeps images
+    annex_files.add_annex(db_session, filename="Rapport.pdf", content=content, **place)
     office.get("/oversikt")
     queues, cookie = Admission(app), office.get_cookie(app.config["SESSION_COOKIE_NAME"])
-    drawn_before = annex_pages._render_page_image.cache_info().currsize
+    drawn_before = annex_pages._render_page_image.cache_info().misses
 
     def ask(url):
         return Client(queues, use_cookies=False).get(url, headers={"Cookie": f"{cookie.key}={cookie.value}"})
@@ -317,7 +318,7 @@ def test_members_who_ask_together_share_one_result_and_hold_up_no_other_page(
             assert pool.submit(ask, "/anslagstavla").result(30).status_code == 200
         answers = [member.result() for member in members]
 
-    drawn = annex_pages._render_page_image.cache_info().currsize - drawn_before
+    drawn = annex_pages._render_page_image.cache_info().misses - drawn_before
     assert ([answer.status_code for answer in answers], len(parsed) + drawn) == ([200] * 8, 1)
 
 
