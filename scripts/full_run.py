@@ -1,42 +1,65 @@
 """Runs the state machines and every test on both databases, or only the parts that are named.
 
-A whole run takes hours. Each part that passes therefore leaves a file with its coverage data, named after the content
-that the part depends on (part_inputs.py). A later run skips the part while that content is the same, whatever the
-commit. `make release` requires every part, and `make sure` reads the combined coverage.
+A whole run takes hours. Each test file that passes therefore leaves an empty file, named after the content that it
+depends on (part_inputs.py). A later run skips the test file while that content is the same, whatever the commit.
+`make release` requires every part, and `make sure` reads the combined coverage.
 """
 
 import os
+import re
 import subprocess
 import sys
+import uuid
+from collections.abc import Collection
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from scripts import content
-from scripts.part_inputs import MACHINES, list_inputs
+from scripts.part_inputs import find_part, is_test_file, list_own_inputs, list_shared_inputs
 
+MACHINES = "machines"
+MACHINE_TESTS = ("tests/integration/decisions/matters/test_machine.py", "tests/integration/funding/payments/machine/")
 _RESULTS = ".cache/full-run"
 _REPORT = ".cache/full-run.xml"
+_FINISHED = {0, 1}  # pytest's exit statuses when it has tried every test
 _NARROWING_VARIABLES = {"PYTEST_ADDOPTS", "MACHINE_SEED", "MACHINE_STEPS"}
 
 
-def list_parts(root: Path) -> list[str]:
-    """Return the state machines, then each folder of tests. The integration tests are divided by area."""
-    folders = set()
-    for path in (root / "tests").rglob("test_*.py"):
-        names = path.relative_to(root / "tests").parts
-        depth = 2 if names[0] == "integration" else 1
-        folders.add("/".join(names[:depth]))
-    return [MACHINES, *sorted(folders)]
+class Checkout:
+    """The files as they are at one moment, and the results that belong to them."""
+
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        self.hashes = content.hash_files(root)
+        self.results = root / _RESULTS / content.compute_key(self.hashes, list_shared_inputs(root, self.hashes))
+        self.test_files = sorted(filter(is_test_file, self.hashes))
+
+    def list_parts(self) -> list[str]:
+        return [MACHINES, *sorted(set(map(find_part, self.test_files)))]
+
+    def map_result_paths(self, part: str) -> dict[str, Path]:
+        """Map each test file of a part to the file that it leaves when it passes."""
+        result_paths = {}
+        for test_file in self.test_files:
+            if test_file.startswith(MACHINE_TESTS) if part == MACHINES else find_part(test_file) == part:
+                key = content.compute_key(self.hashes, list_own_inputs(self.root, test_file, self.hashes))
+                result_paths[test_file] = self.results / part / f"{test_file.replace('/', '-')}-{key}"
+        return result_paths
+
+    def map_remaining(self, part: str) -> dict[str, Path]:
+        """Like ``map_result_paths``, without the test files that have passed."""
+        return {test_file: path for test_file, path in self.map_result_paths(part).items() if not path.exists()}
 
 
 def list_remaining_parts(root: Path) -> list[str]:
-    """Return the parts that have not passed on exactly what is checked out."""
-    return [part for part, path in _map_result_paths(root, list_parts(root)).items() if not path.exists()]
+    """Return the parts with a test file that has not passed on exactly what is checked out."""
+    checkout = Checkout(root)
+    return [part for part in checkout.list_parts() if checkout.map_remaining(part)]
 
 
 def main(root: Path, chosen: list[str]) -> int:
     """Run the chosen parts, or all, and return the exit status. A failing part does not stop the others."""
-    parts = list_parts(root)
+    parts = Checkout(root).list_parts()
     if unknown := set(chosen) - set(parts):
         print(f"There is no part called {min(unknown)}. The parts are: {' '.join(parts)}")
         return 2
@@ -52,69 +75,77 @@ def main(root: Path, chosen: list[str]) -> int:
 
 
 def _run_part(root: Path, part: str) -> bool:
-    """Run the part unless it has passed, and keep its result. Return whether it counts as passed."""
-    result_path = _map_result_paths(root, [part])[part]
-    if result_path.exists():
+    """Run the part's test files that have not passed, and keep their results. Return whether none remains."""
+    remaining = Checkout(root).map_remaining(part)
+    if not remaining:
         print(f"== {part} has already passed", flush=True)
         return True
     print(f"== {part}", flush=True)
-    has_passed = _run_machines(root) if part == MACHINES else _run_tests(root, part)
-    if not has_passed:
-        return False
-    if _map_result_paths(root, [part])[part] != result_path:
-        print("A file that this part depends on changed during the run, so it does not count.")
-        return False
-    if part == MACHINES:
-        result_path.touch()
-    else:
-        (root / ".coverage").replace(result_path)
-    return True
+    passed = _run_machines(root, remaining) if part == MACHINES else _run_tests(root, remaining)
+
+    checkout = Checkout(root)
+    present_paths = checkout.map_result_paths(part)
+    counted = [test_file for test_file in passed if present_paths.get(test_file) == remaining[test_file]]
+    if len(counted) < len(passed):
+        print("A file changed during the run, so the tests that depend on it do not count.")
+    for test_file in counted:
+        remaining[test_file].parent.mkdir(parents=True, exist_ok=True)
+        remaining[test_file].touch()
+    if counted and part != MACHINES:
+        (root / ".coverage").replace(checkout.results / f"{uuid.uuid4()}.coverage")
+    return len(counted) == len(remaining)
 
 
 def _finish(root: Path) -> bool:
     """Name the parts that remain. If none does, combine the coverage of all into .coverage, and return True."""
-    result_paths = _map_result_paths(root, list_parts(root))
-    remaining = [part for part, path in result_paths.items() if not path.exists()]
-    if remaining:
+    if remaining := list_remaining_parts(root):
         print(f"These parts have not passed: {' '.join(remaining)}")
         return False
-    coverage_paths = [path for part, path in result_paths.items() if part != MACHINES]
     combine = [sys.executable, "-m", "coverage", "combine", "--keep", "--quiet", "--data-file=.coverage"]
-    subprocess.run([*combine, *coverage_paths], cwd=root, check=True)
+    subprocess.run([*combine, *Checkout(root).results.glob("*.coverage")], cwd=root, check=True)
     print("Every part has passed on what is checked out.")
     return True
 
 
-def _run_machines(root: Path) -> bool:
-    return _run(root, "make", "--no-print-directory", "test-machines")
+def _run_machines(root: Path, test_files: Collection[str]) -> list[str]:
+    """Run both machines with fresh seeds. Their test files pass or fail together."""
+    return list(test_files) if _run(root, "make", "--no-print-directory", "test-machines") == 0 else []
 
 
-def _run_tests(root: Path, part: str) -> bool:
-    """Run one folder with coverage. Return whether every test in it ran and passed."""
+def _run_tests(root: Path, test_files: Collection[str]) -> list[str]:
+    """Run the files with coverage. Return those in which every test ran and passed."""
     workers = os.environ.get("PYTEST_WORKERS", "2")
     options = ["-n", workers, "--dist=worksteal", "--databases=both", "--cov", "--cov-report=", f"--junitxml={_REPORT}"]
-    if not _run(root, sys.executable, "-m", "pytest", *options, f"tests/{part}"):
-        return False
-    for skipped in ET.parse(root / _REPORT).iter("skipped"):  # noqa: S314 -- pytest has just written it
-        if skipped.get("type") != "pytest.xfail":
-            print(f"A skipped test has not passed: {skipped.get('message')}")
-            return False
-    return True
+    (root / _REPORT).unlink(missing_ok=True)
+    status = _run(root, sys.executable, "-m", "pytest", *options, *test_files)
+    if status not in _FINISHED or not (root / _REPORT).exists():
+        return []
+    modules = _read_passed_modules(root / _REPORT)
+    passed = [test_file for test_file in test_files if test_file.removesuffix(".py").replace("/", ".") in modules]
+    is_unexplained_failure = status != 0 and len(passed) == len(test_files)
+    return [] if is_unexplained_failure else passed
 
 
-def _run(root: Path, *command: str) -> bool:
+def _read_passed_modules(report: Path) -> set[str]:
+    reported, not_passed = set(), set()
+    for case in ET.parse(report).iter("testcase"):  # noqa: S314 -- pytest has just written it
+        # The class name is the module's, and then perhaps a class's. A module that cannot be imported has none.
+        module = re.sub(r"\.[A-Z_].*", "", case.get("classname", "")) or case.get("name", "")
+        reported.add(module)
+        for result in case:
+            if "crashed while running" in result.get("message", ""):  # then other tests may never have run
+                return set()
+            is_skip = result.tag == "skipped" and result.get("type") != "pytest.xfail"
+            if is_skip:
+                print(f"A skipped test in {module} has not passed: {result.get('message')}")
+            if is_skip or result.tag in {"failure", "error"}:
+                not_passed.add(module)
+    return reported - not_passed
+
+
+def _run(root: Path, *command: str) -> int:
     environment = {name: value for name, value in os.environ.items() if name not in _NARROWING_VARIABLES}
-    return subprocess.run(command, cwd=root, env=environment, check=False).returncode == 0
-
-
-def _map_result_paths(root: Path, parts: list[str]) -> dict[str, Path]:
-    """Return the file that each part has left if it has passed on the files as they are now."""
-    hashes = content.hash_files(root)
-    result_paths = {}
-    for part in parts:
-        key = content.compute_key(hashes, list_inputs(root, part, hashes))
-        result_paths[part] = root / _RESULTS / f"{part.replace('/', '-')}-{key}"
-    return result_paths
+    return subprocess.run(command, cwd=root, env=environment, check=False).returncode
 
 
 if __name__ == "__main__":

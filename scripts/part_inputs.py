@@ -1,9 +1,9 @@
-"""Finds the files that a part of the full run depends on.
+"""Finds the files that a test file's result in the full run depends on.
 
-Every part depends on the program and on the shared test code. A file that no rule here knows counts as the program, so
-a mistake costs time and never skips a test. To those a part adds:
+Every test depends on the program and on the shared test code. A file that no rule here knows counts as the program, so
+a mistake costs time and never skips a test. To those a test file adds:
 
-1. its own folder, and each conftest.py and __init__.py above it;
+1. itself, the helpers beside it, the data files of its part, and each conftest.py and __init__.py above it;
 2. the test modules that any of these import, directly or not, and the data files beside them;
 3. the docs that any of these name, as in ``ROOT / "docs/reference/meeting.schema.json"``.
 
@@ -15,8 +15,6 @@ from collections.abc import Collection
 from functools import cache
 from pathlib import Path, PurePosixPath
 
-MACHINES = "machines"
-MACHINE_FOLDERS = ("tests/integration/decisions/matters/", "tests/integration/funding/payments/machine/")
 _READERS_OF_ALL_DOCS = {"server", "releases"}
 _SHARED_TEST_FOLDERS = ("tests/support/", "tests/factories/", "tests/data/")
 # The program reads these: the handbook at /hjalp and in every search, and the installer its configuration files.
@@ -28,24 +26,50 @@ _MODULE = re.compile(r"\btests(?:\.\w+)+")
 _DOCS_PATH = re.compile(r'"((?<=/ ")docs(?=")|(?:docs|upgrade-notes)/[\w./-]*|changelog\.d|[A-Z]+\.md)')
 
 
-def list_inputs(root: Path, part: str, files: Collection[str]) -> set[str]:
-    """Return those of the checkout's ``files`` whose change can change the result of the part."""
+def find_part(test_file: str) -> str:
+    """Return a test file's folder in tests. The integration tests are divided by area."""
+    names = test_file.split("/")[1:]
+    return "/".join(names[: 2 if names[0] == "integration" else 1])
+
+
+def is_test_file(path: str) -> bool:
+    return _is_test_module(path) and path.rpartition("/")[2].startswith("test_")
+
+
+def list_shared_inputs(root: Path, files: Collection[str]) -> set[str]:
+    """Return those of the checkout's ``files`` whose change can change the result of any test."""
+    return _add_dependencies(root, set(filter(_is_shared, files)), files)
+
+
+def list_own_inputs(root: Path, test_file: str, files: Collection[str]) -> set[str]:
+    """Return the files that one test file depends on, besides the shared ones."""
+    part = find_part(test_file)
     if part == "architecture":
         return set(files)
-    folders = MACHINE_FOLDERS if part == MACHINES else (f"tests/{part}/",)
-    inputs = {path for path in files if _is_shared(path) or path.startswith(folders) or path == f"tests/{part}"}
-    for folder in folders:
-        inputs |= _list_files_above(folder + "conftest.py", "conftest.py", files)
+    folder, part_folder = _get_folder(test_file), f"tests/{part}/"
+    inputs = {test_file, *_list_files_above(test_file, "conftest.py", files)}
+    for path in files:
+        if path.startswith(part_folder) and not is_test_file(path):
+            is_helper_elsewhere = path.endswith(".py") and _get_folder(path) != folder
+            if not is_helper_elsewhere:
+                inputs.add(path)
+    if part in _READERS_OF_ALL_DOCS:
+        inputs.update(filter(_is_doc, files))
+    return _add_dependencies(root, inputs, files)
 
-    modules = _follow_imports(root, {path for path in inputs if _is_test_module(path)}, files)
-    module_folders = {path.rpartition("/")[0] for path in modules} - {"tests"}  # slow.txt only chooses tiers
-    data_files = {path for path in files if not path.endswith(".py") and path.rpartition("/")[0] in module_folders}
 
-    docs = {path for path in files if _is_doc(path)}
-    if part not in _READERS_OF_ALL_DOCS:
-        named = tuple({name for path in modules for name in _find_named_docs(_read(root, path))})
-        docs = {path for path in docs if path.startswith(named)}
+def _add_dependencies(root: Path, inputs: set[str], files: Collection[str]) -> set[str]:
+    """Add the test modules that the inputs import, the data files beside those, and the docs that they name."""
+    modules = _follow_imports(root, set(filter(_is_test_module, inputs)), files)
+    module_folders = set(map(_get_folder, modules)) - {"tests"}  # slow.txt only chooses tiers
+    data_files = {path for path in files if not path.endswith(".py") and _get_folder(path) in module_folders}
+    named = tuple({name for path in modules for name in _find_named_docs(_read(root, path))})
+    docs = {path for path in files if path.startswith(named) and _is_doc(path)}
     return inputs | modules | data_files | docs
+
+
+def _get_folder(path: str) -> str:
+    return path.rpartition("/")[0]
 
 
 def _is_shared(path: str) -> bool:

@@ -8,7 +8,7 @@ import pytest
 from coverage import CoverageData
 
 from app.config import ROOT
-from scripts import content, full_run, part_inputs
+from scripts import full_run
 from tests.architecture.repositories import commit, write
 
 pytestmark = pytest.mark.slow
@@ -27,6 +27,7 @@ FILES = {
     "conftest.py": "def pytest_addoption(parser):\n    parser.addoption('--databases')\n",
     "unit_rule.py": "LIMIT = 1\n",
     "funding_rule.py": "LIMIT = 2\n",
+    "tests/integration/funding/payments/machine/test_machine.py": "def test_machine():\n    pass\n",
     "tests/unit/core/test_unit.py": TEST.format(name="unit"),
     "tests/integration/funding/payments/test_funding.py": TEST.format(name="funding"),
 }
@@ -71,27 +72,63 @@ def test_failing_state_machines_remain_while_the_other_parts_go_on(checkout):
     assert full_run.list_remaining_parts(checkout) == ["machines"]
 
 
-@pytest.mark.parametrize("body", ["assert False", "pytest.skip('missing')", "Path('unit_rule.py').write_text('')"])
-def test_a_part_does_not_count_if_it_fails_skips_or_changes_the_checkout(checkout, body):
-    test = f"import pytest\nfrom pathlib import Path\ndef test_other():\n    {body}\n"
-    commit(checkout, {"tests/unit/test_other.py": test})
-
-    assert full_run.main(checkout, ["unit"]) == 1
-
-    subprocess.run(["git", "checkout", "-q", "."], cwd=checkout, check=True)
-    assert full_run.list_remaining_parts(checkout) == PARTS
+def list_remaining_names(root):
+    return [path.rpartition("/")[2] for path in full_run.Checkout(root).map_remaining("unit")]
 
 
-def test_a_changed_test_reruns_its_part_alone_and_the_others_still_count_for_coverage(checkout):
+def run_beside(root, source):
+    """Run the unit tests with one more file, in which a test passes before the given source."""
+    head = "import os, pytest\nfrom pathlib import Path\ndef test_first():\n    pass\n"
+    commit(root, {"tests/unit/test_other.py": f"{head}{source}\n"})
+    status = full_run.main(root, ["unit"])
+    subprocess.run(["git", "checkout", "-q", "."], cwd=root, check=True)
+    return status
+
+
+@pytest.mark.parametrize(
+    ("workers", "source"),
+    [
+        ("0", "def test_other():\n    assert False"),
+        ("0", "def test_other():\n    pytest.skip('missing')"),
+        ("0", "def test_other(missing_fixture):\n    pass"),
+        ("0", "class TestOther:\n    def test_other(self):\n        assert False"),
+        ("1", "import missing_module"),
+    ],
+)
+def test_only_the_file_in_which_a_test_fails_or_skips_remains(checkout, monkeypatch, workers, source):
+    monkeypatch.setenv("PYTEST_WORKERS", workers)
+
+    assert (run_beside(checkout, source), list_remaining_names(checkout)) == (1, ["test_other.py"])
+
+
+@pytest.mark.parametrize(
+    ("workers", "body"),
+    [("0", "Path('unit_rule.py').write_text('')"), ("0", "raise KeyboardInterrupt"), ("1", "os._exit(1)")],
+)
+def test_nothing_counts_of_a_run_that_changes_the_program_or_ends_early(checkout, monkeypatch, workers, body):
+    monkeypatch.setenv("PYTEST_WORKERS", workers)
+
+    assert run_beside(checkout, f"def test_other():\n    {body}") == 1
+    assert list_remaining_names(checkout) == ["test_unit.py", "test_other.py"]
+
+
+def test_nothing_counts_of_a_run_that_fails_outside_its_tests(checkout):
+    commit(checkout, {"tests/unit/conftest.py": "def pytest_sessionfinish(session):\n    session.exitstatus = 1\n"})
+
+    assert (full_run.main(checkout, ["unit"]), list_remaining_names(checkout)) == (1, ["test_unit.py"])
+
+
+def test_a_new_test_file_runs_alone_and_the_others_still_count_for_coverage(checkout):
     assert full_run.main(checkout, []) == 0
     commit(checkout, {"docs/guide.md": "New.\n", "tests/unit/test_other.py": "def test_other():\n    pass\n"})
 
     assert full_run.main(checkout, []) == 0
 
-    assert read_log(checkout) == ["machines", "funding both", "unit both", "unit both"]
+    assert read_log(checkout) == ["machines", "funding both", "unit both"]
     coverage = CoverageData(str(checkout / ".coverage"))
     coverage.read()
-    assert coverage.lines(str(checkout / "funding_rule.py")) == [1]
+    assert coverage.lines(str(checkout / "unit_rule.py")) == [1]
+    assert coverage.lines(str(checkout / "tests/unit/test_other.py")) == [1, 2]
 
 
 def test_a_result_belongs_to_the_content_whether_or_not_it_is_committed(checkout):
@@ -120,7 +157,7 @@ def test_a_whole_run_fails_if_a_part_that_has_passed_changes_before_the_end(chec
     commit(checkout, {"tests/unit/test_other.py": test})
 
     assert full_run.main(checkout, []) == 1
-    assert full_run.list_remaining_parts(checkout) == ["integration/funding"]
+    assert full_run.list_remaining_parts(checkout) == ["machines", "integration/funding"]
 
 
 DEPENDENT_FILES = {
@@ -158,6 +195,9 @@ EVERY_PART = f"machines browser {INTEGRATION} server unit"
         ("tests/integration/meetings/steps.toml", "integration/funding integration/meetings"),
         ("tests/integration/meetings/__init__.py", "integration/funding integration/meetings"),
         ("tests/integration/meetings/test_minutes.py", "integration/meetings"),
+        ("tests/integration/meetings/samples/new.txt", "integration/meetings"),
+        ("tests/integration/meetings/started_by_path.py", "integration/meetings"),
+        ("tests/integration/decisions/matters/test_other.py", "integration/decisions"),
         ("tests/crowd.py", "integration/meetings"),
         ("tests/fleet_load.py", ""),
         ("tests/slow.txt", ""),
@@ -170,9 +210,8 @@ EVERY_PART = f"machines browser {INTEGRATION} server unit"
 )
 def test_a_file_changes_the_keys_of_the_architecture_and_of_the_parts_that_depend_on_it(tmp_path, path, parts):
     def map_keys():
-        hashes = content.hash_files(tmp_path)
-        inputs = {part: part_inputs.list_inputs(tmp_path, part, hashes) for part in full_run.list_parts(tmp_path)}
-        return {part: content.compute_key(hashes, paths) for part, paths in inputs.items()}
+        files = full_run.Checkout(tmp_path)
+        return {part: files.map_result_paths(part) for part in files.list_parts()}
 
     commit(tmp_path, DEPENDENT_FILES)
     before = map_keys()
@@ -186,8 +225,8 @@ def test_the_state_machines_depend_on_the_folders_that_their_target_runs():
     plan = subprocess.run(["make", "--dry-run", "test-machines"], cwd=ROOT, capture_output=True, text=True, check=True)
     paths = re.findall(r"tests/\S+", plan.stdout)
 
-    assert len(paths) == len(part_inputs.MACHINE_FOLDERS)
-    assert all(f"{path}/".startswith(part_inputs.MACHINE_FOLDERS) for path in paths)
+    assert len(paths) == len(full_run.MACHINE_TESTS)
+    assert all(f"{path}/".startswith(full_run.MACHINE_TESTS) for path in paths)
 
 
 def test_an_unknown_part_is_refused(checkout):
@@ -196,7 +235,7 @@ def test_an_unknown_part_is_refused(checkout):
 
 
 def test_each_test_file_of_klubba_is_in_one_part():
-    folders = [ROOT / "tests" / part for part in full_run.list_parts(ROOT)]
+    folders = [ROOT / "tests" / part for part in full_run.Checkout(ROOT).list_parts()]
 
     for path in (ROOT / "tests").rglob("test_*.py"):
         assert sum(map(path.is_relative_to, folders)) == 1, path
