@@ -1,14 +1,14 @@
 """Runs `klubba bench`, and each load benchmark whose subject has changed: bench.py [all | NAME...].
 
 A load benchmark is skipped if its subject is as at the last release, or if it has already passed on this content.
-Naming it runs it anyway. `make release` requires that `klubba bench` has passed here on the program as it is.
+Naming it runs it anyway. `make release` requires that `klubba bench` has passed on the program as it is.
 """
 
 import subprocess
 import sys
 from pathlib import Path
 
-from scripts import content
+from scripts import content, results
 
 PAGES = "pages"  # `klubba bench`
 SUBJECTS = {
@@ -57,12 +57,11 @@ SUBJECTS = {
         "app/kernel/database/engines",
     ),
 }
-_RESULTS = ".cache/bench"
 
 
 def has_passed(root: Path, name: str) -> bool:
     """Say whether the benchmark has passed on its subject as it is now."""
-    return _find_result_path(root, name).exists()
+    return _describe_result(root, name) in results.read_passed(root)
 
 
 def main(root: Path, chosen: list[str]) -> int:
@@ -107,23 +106,22 @@ def _is_as_released(root: Path, subject: tuple[str, ...]) -> bool:
 
 
 def _run(root: Path, name: str) -> bool:
-    result_path = _find_result_path(root, name)
-    result_path.unlink(missing_ok=True)
+    result = _describe_result(root, name)
+    results.remove_passed(root, result)
     arguments = ["app.command", "bench"] if name == PAGES else [f"tests.{name}"]
     if subprocess.run([sys.executable, "-m", *arguments], cwd=root, check=False).returncode != 0:
         return False
-    if _find_result_path(root, name) != result_path:
+    if _describe_result(root, name) != result:
         print("Its subject changed during the run, so it does not count.")
         return False
-    result_path.parent.mkdir(parents=True, exist_ok=True)
-    result_path.touch()
+    results.add_passed(root, [result])
     return True
 
 
-def _find_result_path(root: Path, name: str) -> Path:
+def _describe_result(root: Path, name: str) -> str:
     hashes = content.hash_files(root)
     key = content.compute_key(hashes, [path for path in hashes if path.startswith(SUBJECTS[name])])
-    return root / _RESULTS / f"{name}-{key}"
+    return f"bench {name} {key}"
 
 
 if __name__ == "__main__":

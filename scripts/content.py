@@ -6,13 +6,16 @@ import tempfile
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
+from scripts import results
+
 
 def hash_files(root: Path) -> dict[str, str]:
-    """Return the SHA-256 of each file that git does not ignore, as it is on disk now, by its path."""
+    """Return the SHA-256 of each file that git does not ignore, as it is on disk now, except the results."""
     hashes = {}
     for name in _list_files(root):
         path = root / name
-        if path.is_file():  # git also lists a file whose deletion is not staged
+        is_result = path.is_relative_to(root / results.FOLDER)
+        if path.is_file() and not is_result:  # git also lists a file whose deletion is not staged
             hashes[name] = hashlib.sha256(path.read_bytes()).hexdigest()
     return hashes
 

@@ -1,6 +1,6 @@
 """Runs the state machines and every test on both databases, or only the parts that are named.
 
-A whole run takes hours. Each test file that passes therefore leaves an empty file, named after the content that it
+A whole run takes hours. Each test file that passes therefore gets a line in the results, with the content that it
 depends on (part_inputs.py). A later run skips the test file while that content is the same, whatever the commit.
 `make release` requires every part, and `make sure` reads the combined coverage.
 """
@@ -9,17 +9,15 @@ import os
 import re
 import subprocess
 import sys
-import uuid
 from collections.abc import Collection
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
-from scripts import content
+from scripts import content, results
 from scripts.part_inputs import find_part, is_test_file, list_own_inputs, list_shared_inputs
 
 MACHINES = "machines"
 MACHINE_TESTS = ("tests/integration/decisions/matters/test_machine.py", "tests/integration/funding/payments/machine/")
-_RESULTS = ".cache/full-run"
 _REPORT = ".cache/full-run.xml"
 _FINISHED = {0, 1}  # pytest's exit statuses when it has tried every test
 _NARROWING_VARIABLES = {"PYTEST_ADDOPTS", "MACHINE_SEED", "MACHINE_STEPS"}
@@ -31,24 +29,25 @@ class Checkout:
     def __init__(self, root: Path) -> None:
         self.root = root
         self.hashes = content.hash_files(root)
-        self.results = root / _RESULTS / content.compute_key(self.hashes, list_shared_inputs(root, self.hashes))
+        self.program_key = content.compute_key(self.hashes, list_shared_inputs(root, self.hashes))
+        self.passed = results.read_passed(root)
         self.test_files = sorted(filter(is_test_file, self.hashes))
 
     def list_parts(self) -> list[str]:
         return [MACHINES, *sorted(set(map(find_part, self.test_files)))]
 
-    def map_result_paths(self, part: str) -> dict[str, Path]:
-        """Map each test file of a part to the file that it leaves when it passes."""
-        result_paths = {}
+    def map_results(self, part: str) -> dict[str, str]:
+        """Map each test file of a part to the line that it gets when it passes."""
+        lines = {}
         for test_file in self.test_files:
             if test_file.startswith(MACHINE_TESTS) if part == MACHINES else find_part(test_file) == part:
                 key = content.compute_key(self.hashes, list_own_inputs(self.root, test_file, self.hashes))
-                result_paths[test_file] = self.results / part / f"{test_file.replace('/', '-')}-{key}"
-        return result_paths
+                lines[test_file] = f"{self.program_key} {part} {test_file} {key}"
+        return lines
 
-    def map_remaining(self, part: str) -> dict[str, Path]:
-        """Like ``map_result_paths``, without the test files that have passed."""
-        return {test_file: path for test_file, path in self.map_result_paths(part).items() if not path.exists()}
+    def map_remaining(self, part: str) -> dict[str, str]:
+        """Like ``map_results``, without the test files that have passed."""
+        return {test_file: line for test_file, line in self.map_results(part).items() if line not in self.passed}
 
 
 def list_remaining_parts(root: Path) -> list[str]:
@@ -63,7 +62,7 @@ def main(root: Path, chosen: list[str]) -> int:
     if unknown := set(chosen) - set(parts):
         print(f"There is no part called {min(unknown)}. The parts are: {' '.join(parts)}")
         return 2
-    (root / _RESULTS).mkdir(parents=True, exist_ok=True)
+    (root / _REPORT).parent.mkdir(exist_ok=True)
 
     has_failure = False
     for part in chosen or parts:
@@ -84,25 +83,22 @@ def _run_part(root: Path, part: str) -> bool:
     passed = _run_machines(root, remaining) if part == MACHINES else _run_tests(root, remaining)
 
     checkout = Checkout(root)
-    present_paths = checkout.map_result_paths(part)
-    counted = [test_file for test_file in passed if present_paths.get(test_file) == remaining[test_file]]
+    present_lines = checkout.map_results(part)
+    counted = [test_file for test_file in passed if present_lines.get(test_file) == remaining[test_file]]
     if len(counted) < len(passed):
         print("A file changed during the run, so the tests that depend on it do not count.")
-    for test_file in counted:
-        remaining[test_file].parent.mkdir(parents=True, exist_ok=True)
-        remaining[test_file].touch()
     if counted and part != MACHINES:
-        (root / ".coverage").replace(checkout.results / f"{uuid.uuid4()}.coverage")
+        results.add_coverage(root, checkout.program_key)
+    results.add_passed(root, (remaining[test_file] for test_file in counted))
     return len(counted) == len(remaining)
 
 
 def _finish(root: Path) -> bool:
-    """Name the parts that remain. If none does, combine the coverage of all into .coverage, and return True."""
+    """Name the parts that remain. If none does, write the coverage of all to .coverage, and return True."""
     if remaining := list_remaining_parts(root):
         print(f"These parts have not passed: {' '.join(remaining)}")
         return False
-    combine = [sys.executable, "-m", "coverage", "combine", "--keep", "--quiet", "--data-file=.coverage"]
-    subprocess.run([*combine, *Checkout(root).results.glob("*.coverage")], cwd=root, check=True)
+    results.restore_coverage(root, Checkout(root).program_key)
     print("Every part has passed on what is checked out.")
     return True
 

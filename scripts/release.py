@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tarfile
@@ -18,7 +19,7 @@ from app.config import ROOT
 from app.documents.files.services import TEMPLATES
 from app.documents.kinds import KINDS
 from app.kernel.database.db import require
-from scripts import bench, full_run
+from scripts import bench, full_run, results
 from tests.support import postgres, releases
 from tests.support.database import create_postgresql
 
@@ -46,6 +47,7 @@ def main(version: str) -> None:
         zip_templates(releases.FOLDER / f"{number}.templates.zip")
         pack(stored, releases.FOLDER / f"{number}.tar.xz")
     gather(ROOT, version, datetime.now(UTC).date())
+    shutil.rmtree(ROOT / results.FOLDER)
     print(f"{version} is made, as number {number} in tests/releases. Read CHANGELOG.md, run")
     print(f".venv/bin/pytest tests/releases, then: git add -A && git commit -m 'Release {version}'")
 

@@ -23,6 +23,7 @@ def test_{name}(request):
 FILES = {
     ".gitignore": ".cache\n.coverage*\n.*_cache\n__pycache__\n",
     "pytest.ini": "[pytest]\naddopts = -p xdist.plugin -p pytest_cov.plugin\n",
+    "pyproject.toml": "[tool.coverage.run]\nparallel = true\nrelative_files = true\n",
     "Makefile": "test-machines:\n\t@echo machines $$MACHINE_SEED >> .cache/log; test ! -e .cache/broken\n",
     "conftest.py": "def pytest_addoption(parser):\n    parser.addoption('--databases')\n",
     "unit_rule.py": "LIMIT = 1\n",
@@ -57,11 +58,25 @@ def test_each_part_runs_once_and_all_count_for_coverage(checkout, monkeypatch):
     assert full_run.list_remaining_parts(checkout) == []
     coverage = CoverageData(str(checkout / ".coverage"))
     coverage.read()
-    assert [coverage.lines(str(checkout / name)) for name in ("unit_rule.py", "funding_rule.py")] == [[1], [1]]
+    assert [coverage.lines(name) for name in ("unit_rule.py", "funding_rule.py")] == [[1], [1]]
     (checkout / "unit_rule.py").write_text("LIMIT = 3\n")
     assert full_run.list_remaining_parts(checkout) == PARTS
     commit(checkout, {})
     assert full_run.list_remaining_parts(checkout) == PARTS
+
+
+def test_a_clone_continues_from_the_committed_results(checkout, tmp_path_factory):
+    assert full_run.main(checkout, ["unit"]) == 0
+    commit(checkout, {})
+    clone = tmp_path_factory.mktemp("clone")
+    subprocess.run(["git", "clone", "-q", checkout, clone], check=True)
+
+    assert full_run.main(clone, []) == 0
+
+    assert read_log(clone) == ["machines", "funding both"]
+    coverage = CoverageData(str(clone / ".coverage"))
+    coverage.read()
+    assert [coverage.lines(name) for name in ("unit_rule.py", "funding_rule.py")] == [[1], [1]]
 
 
 def test_failing_state_machines_remain_while_the_other_parts_go_on(checkout):
@@ -127,8 +142,8 @@ def test_a_new_test_file_runs_alone_and_the_others_still_count_for_coverage(chec
     assert read_log(checkout) == ["machines", "funding both", "unit both"]
     coverage = CoverageData(str(checkout / ".coverage"))
     coverage.read()
-    assert coverage.lines(str(checkout / "unit_rule.py")) == [1]
-    assert coverage.lines(str(checkout / "tests/unit/test_other.py")) == [1, 2]
+    assert coverage.lines("unit_rule.py") == [1]
+    assert coverage.lines("tests/unit/test_other.py") == [1, 2]
 
 
 def test_a_result_belongs_to_the_content_whether_or_not_it_is_committed(checkout):
@@ -211,7 +226,7 @@ EVERY_PART = f"machines browser {INTEGRATION} server unit"
 def test_a_file_changes_the_keys_of_the_architecture_and_of_the_parts_that_depend_on_it(tmp_path, path, parts):
     def map_keys():
         files = full_run.Checkout(tmp_path)
-        return {part: files.map_result_paths(part) for part in files.list_parts()}
+        return {part: files.map_results(part) for part in files.list_parts()}
 
     commit(tmp_path, DEPENDENT_FILES)
     before = map_keys()
