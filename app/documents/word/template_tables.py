@@ -26,6 +26,7 @@ _HIGH_ROWS_KEPT_WHOLE = (
     "/w:trPr/w:cantSplit"
 )
 _TEXT = re.compile(rb"<w:t(?: [^>]*)?>([^<]+)")
+_PRINTED_TABLE = b"<printed/>"  # marks where one stood
 _BREAKS = (qname("w:br"), qname("w:tab"))
 
 
@@ -43,7 +44,7 @@ class _Paragraph(NamedTuple):
 
 def fit_tables(xml: bytes, look: TemplateStyles, printed: Container[bytes]) -> bytes:
     """Return a rendered part, changed only if one of its tables needs it. The ``printed`` ones fit already."""
-    if not _may_need_fitting(xml, printed):
+    if not _may_need_fitting(_reduce_printed_tables(xml, printed)):
         return xml
     root = ooxml.parse_part(xml)
     tables = list(root.iter(ooxml.TABLE))
@@ -51,17 +52,34 @@ def fit_tables(xml: bytes, look: TemplateStyles, printed: Container[bytes]) -> b
     return etree.tostring(root, xml_declaration=True, encoding="UTF-8", standalone=True) if any(changes) else xml
 
 
-def _may_need_fitting(xml: bytes, printed: Container[bytes]) -> bool:
+def _reduce_printed_tables(xml: bytes, printed: Container[bytes]) -> bytes:
+    """Replace each printed table by what it adds to a cell around it: as many characters, and a paragraph a row."""
+    before, *starts = xml.split(b"<w:tbl>")
+    pieces = [before]
+    for start in starts:
+        table, _, after = start.partition(b"</w:tbl>")
+        if table in printed:
+            characters = b"x" * sum(map(len, _TEXT.findall(table)))
+            pieces += [_PRINTED_TABLE, b"<w:t>", characters, b"</w:t>", b"</w:p>" * table.count(b"</w:tr>"), after]
+        else:
+            pieces += [b"<w:tbl>", start]
+    return b"".join(pieces)
+
+
+def _may_need_fitting(xml: bytes) -> bool:
     """Rule out most parts without parsing them, which takes longer than to render them."""
     texts = []
     for start in xml.split(b"<w:tbl>")[1:]:
         table, end, _ = start.partition(b"</w:tbl>")
         if not end:  # another table begins inside it
             return True
-        for row in () if table in printed else table.split(b"</w:tr>"):
-            texts.append(b"|".join(_TEXT.findall(row)))
-            if len(texts[-1]) > _HIGH_CHARACTERS or row.count(b"</w:p>") > _HIGH_PARAGRAPHS:
+        has_fixed_columns = _PRINTED_TABLE in table  # the inner table was laid out for its cell
+        for row in table.split(b"</w:tr>"):
+            text = b"|".join(_TEXT.findall(row))
+            if len(text) > _HIGH_CHARACTERS or row.count(b"</w:p>") > _HIGH_PARAGRAPHS:
                 return True
+            if not has_fixed_columns:
+                texts.append(text)
     return bool(text_width.AMOUNT.search(b"|".join(texts).decode()))
 
 

@@ -136,3 +136,13 @@ def test_an_item_of_the_summons_that_may_be_higher_than_the_page_may_split(sente
 
     [row] = docx.Document(BytesIO(content)).element.xpath("//w:tr[contains(., 'Ett långt skäl')]")
     assert bool(row.xpath("./w:trPr/w:cantSplit")) is is_kept_whole
+
+
+@pytest.mark.parametrize(("rows", "sentences", "is_kept_whole"), [(3, 1, True), (30, 1, False), (3, 60, False)])
+def test_a_table_in_an_item_of_the_summons_counts_towards_its_height(rows, sentences, is_kept_whole):
+    text = "\n".join(["Post\tSkäl\tSumma", *[f"Lön\t{'Ett långt skäl. ' * sentences}\t100"] * rows])
+
+    content = render_with_text(KALLELSE, False, "bakgrund", text)
+
+    [row] = docx.Document(BytesIO(content)).element.xpath("//w:tr[w:tc/w:tbl[contains(., 'Ett långt skäl')]]")
+    assert bool(row.xpath("./w:trPr/w:cantSplit")) is is_kept_whole
