@@ -24,6 +24,7 @@ from app.kernel.core import clock
 from app.meetings.agenda.domain.meeting.states import MeetingState
 
 APPLICATIONS, OTHER_ITEMS, IN_GROUP = 4, 16, 10
+_PLAYS = 11  # one submission can differ from the median by a fifth
 _HOUR = 15  # after the meeting's close, which cannot be entered in advance
 
 
@@ -41,7 +42,7 @@ def _play_repeatedly(folder: Path) -> list[list[BenchRow]]:
     client, plays = bench.log_in_as_director(app), []
     with closing(sqlite3.connect(folder / "klubba.sqlite3")) as database, closing(sqlite3.connect(":memory:")) as seed:
         database.backup(seed)
-        for _ in range(1 + bench.STARTS):
+        for _ in range(1 + _PLAYS):
             seed.backup(database)
             plays.append(list(_play(client, round_)))
     return plays
