@@ -15,7 +15,7 @@ CONTAINERS |= {"WeakKeyDictionary", "WeakValueDictionary"}
 SHARED = {
     "made from the program alone: statements, schemas, registrations, class defaults": """
         association/organisation/queries/__init__:_select_board
-        association/register/queries:_build_is_bound
+        association/register/queries:_build_is_bound kernel/database/counters:_build_upsert
         kernel/jobs/worker:punctual_jobs
         kernel/jobs/worker:throttle kernel/http/forms:used_with
         decisions/notice_board/queries:_select_appeal_facts decisions/extracts/queries:_is_outdated
@@ -46,7 +46,7 @@ SHARED = {
         funding/applications/domain/call_form:list_sections
         funding/applications/forms/section:_get_cached_form_class kernel/ops/startup:_find_misspelt
         kernel/text/search_keys:_word_forms kernel/text/search_keys:_inner_forms
-        kernel/text/spreadsheets/number_formats:_parse_format
+        kernel/text/spreadsheets/number_formats:_parse_format meetings/packets/documents/concatenation:_serialize_key
         kernel/text/swedish:format_day kernel/text/word/word_styles:_qualify
         reporting/goals/domain/scb:_parse_labels imports/existing_data/domain/headers:_normalize_column_name
         site/search/queries/readable:_map_allowed_meeting_states

@@ -10,7 +10,7 @@ from operator import attrgetter
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Row, Select, and_, case, func, or_, select
-from sqlalchemy.orm import Session, aliased, contains_eager, joinedload
+from sqlalchemy.orm import Session, aliased, contains_eager, joinedload, selectinload
 
 from app.association.organisation.domain.bodies import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard
@@ -22,7 +22,7 @@ from app.documents.files.models import FileVersion
 from app.kernel.core import clock
 from app.kernel.database import db, memo
 from app.kernel.database.audit_log import AuditEntry
-from app.kernel.database.prepared_statements import Statement, prepared
+from app.kernel.database.prepared_statements import Statement, execute, prepared
 from app.kernel.text import sensitive_content
 from app.meetings.agenda.domain.meeting.change_notices import REMOTE_PLACE
 from app.meetings.agenda.domain.meeting.states import MeetingState
@@ -500,19 +500,23 @@ def list_attested_versions(session: Session, meeting_id: int) -> list[MinutesVer
 
 
 def _load_attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
-    rows = session.scalars(
+    return list(execute(session, _select_attested_versions(meeting_id=meeting_id)).scalars().unique())
+
+
+@prepared
+def _select_attested_versions(*, meeting_id: int) -> Statement:
+    return (
         select(MinutesVersion)
         .where(
             MinutesVersion.meeting_id == meeting_id, MinutesVersion.voided_at.is_(None), ~_select_unsigned().exists()
         )
         .order_by(MinutesVersion.id)
         .options(
-            joinedload(MinutesVersion.file_version),
+            selectinload(MinutesVersion.file_version),  # a join would decode the whole minutes for each signature
             joinedload(MinutesVersion.signers),
             joinedload(MinutesVersion.attestations),
         )
     )
-    return list(rows.unique())
 
 
 def _select_unsigned() -> Select[*tuple[int]]:
@@ -526,13 +530,17 @@ def _select_unsigned() -> Select[*tuple[int]]:
 
 def list_version_postings(session: Session, version_id: int) -> Sequence[Posting]:
     """Return every notice about one frozen version, as they were posted."""
-    postings = session.scalars(
+    return _drop_superseded(execute(session, _select_version_postings(version_id=version_id)).scalars().all())
+
+
+@prepared
+def _select_version_postings(*, version_id: int) -> Statement:
+    return (
         select(Posting)
         .where(Posting.minutes_version_id == version_id)
         .order_by(Posting.id)
         .options(joinedload(Posting.notice_board))
-    ).all()
-    return _drop_superseded(postings)
+    )
 
 
 def get_posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:

@@ -24,9 +24,15 @@ class FinishedPdf(NamedTuple):
 
 def find_export(session: Session, source_id: int, *, sealed: bool) -> PdfExport | None:
     """Return a file version's export, finished or not; None if none was requested."""
-    return session.scalar(
+    export: PdfExport | None = execute(session, _select_export(source_id=source_id, sealed=sealed)).scalar()
+    return export
+
+
+@prepared
+def _select_export(*, source_id: int, sealed: bool) -> Statement:
+    return (
         select(PdfExport)
-        .where(PdfExport.source_id == source_id, PdfExport.sealed.is_(sealed))
+        .where(PdfExport.source_id == source_id, PdfExport.sealed == sealed)
         .options(joinedload(PdfExport.file_version))
     )
 

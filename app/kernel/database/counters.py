@@ -41,13 +41,17 @@ class Counter(Base):
 
 def lock(session: Session, name: str) -> Counter:
     """Return a series' row, creating it if needed, and lock it until the commit."""
-    insert = postgresql_insert if session.get_bind().dialect.name == "postgresql" else sqlite_insert
-    statement = insert(Counter).values(name=name)
-    upsert = statement.on_conflict_do_update(index_elements=[Counter.name], set_={"value": Counter.value}).returning(
-        Counter
-    )
+    upsert = _build_upsert(session.get_bind().dialect.name)
     session.flush()
-    return session.scalars(upsert, execution_options={"populate_existing": True}).one()
+    counter: Counter = session.scalars(upsert, {"name": name}, execution_options={"populate_existing": True}).one()
+    return counter
+
+
+@cache
+def _build_upsert(dialect: str) -> Executable:
+    insert = postgresql_insert if dialect == "postgresql" else sqlite_insert
+    statement = insert(Counter).on_conflict_do_update(index_elements=[Counter.name], set_={"value": Counter.value})
+    return select(Counter).from_statement(statement.returning(Counter))
 
 
 def get(session: Session, name: str) -> Counter:

@@ -32,7 +32,7 @@ _CANDIDATE = re.compile(
     rf"(?P<last>\d\d{_SPACE}?\d\d)(?!\d)",
     re.ASCII,
 )
-_TEN_DIGITS = re.compile(r"(?:\D*\d){10}", re.ASCII)
+_TEN_DIGITS = re.compile(r"(?:\D*+\d){10}", re.ASCII)
 _UNUSUAL_SEPARATOR = re.compile(r"[_:;·|()]")
 _CONTINUATION = re.compile(r"[-‐‑–—/.]\d")  # like a date range's end, or a case number
 _MAX_MONTH = 12
@@ -257,7 +257,7 @@ def scan_data(data: Any, *, place: str, where: str) -> Iterator[SensitiveFinding
     if isinstance(data, str):
         yield from scan_text(data, place=place, where=where)
     elif isinstance(data, Mapping):
-        for value in data.values():
+        for value in filter(None, data.values()):
             yield from scan_data(value, place=place, where=where)
     elif isinstance(data, list | tuple):
         for value in data:

@@ -126,7 +126,7 @@ def iter_texts(node: Any, *steps: str) -> Iterator[tuple[str, str]]:
             yield ".".join(steps), node
     elif isinstance(node, Mapping | Sequence):
         for name, inner in node.items() if isinstance(node, Mapping) else enumerate(node):
-            if name not in _NOT_TEXT:
+            if inner and name not in _NOT_TEXT:
                 yield from iter_texts(inner, *steps, str(name))
 
 

@@ -71,12 +71,10 @@ def store(
     file = BytesIO(content) if isinstance(content, bytes) else content
     if after is None:
         document = Document(kind=kind, title=title)
-        session.add(document)
-        session.flush()
     else:
         document = queries.get_document_for_update(session, after.document_id)
     version = FileVersion(
-        document_id=document.id,
+        document=document,
         number=queries.get_last_version_number(session, document.id) + 1 if after else 1,
         sha256=hash_file(file),
         size=file.seek(0, SEEK_END),
@@ -87,7 +85,6 @@ def store(
         created_at=clock.now(),
         created_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
-    version.document = document
     session.add(version)
     session.flush()
     lock_storage(session).put_file(file, version.sha256)

@@ -119,7 +119,7 @@ def list_copy_findings(
     The finding's key depends on the matching words, so the user's answer lasts until other words match. There is no
     finding if the text is ``about`` a secret row, since that row's mark already withholds the text.
     """
-    matches = [match for text in iter_strings(data) for match in check.list_matches(text)]
+    matches = [match for text in dict.fromkeys(iter_strings(data)) for match in check.list_matches(text)]
     if is_file:  # ENCLOSED sentences come from received files, and another file may just share their template
         matches = [match for match in matches if match.passage.kind is not PassageKind.ENCLOSED]
     if not matches or (about and secrecy.list_grounds(check.session, about)):

@@ -198,12 +198,17 @@ def list_asked_body_ids(session: Session, application_id: int) -> Sequence[int]:
 
 def list_submissions(session: Session, application_id: int) -> Sequence[Submission]:
     """List the application's submissions, the latest first."""
-    return session.scalars(
+    return execute(session, _select_submissions(application_id=application_id)).scalars().all()
+
+
+@prepared
+def _select_submissions(*, application_id: int) -> Statement:
+    return (
         select(Submission)
         .where(Submission.application_id == application_id)
         .options(joinedload(Submission.file_version))
         .order_by(Submission.number.desc())
-    ).all()
+    )
 
 
 def find_last_submission(session: Session, application_id: int) -> SubmissionRow | None:

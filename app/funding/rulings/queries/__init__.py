@@ -106,7 +106,8 @@ def preload_rulings(session: Session, application_ids: Sequence[int]) -> None:
     delegates = {row.record_id: row.body_name if is_delegated else None for row, is_delegated in paragraphs}
     memo.preload(session, "delegate of record", delegates)
     letters: dict[int, models.DecisionLetter | None] = dict.fromkeys(row.id for row in rulings)
-    letters |= {letter.decision_id: letter for letter in session.scalars(_select_letters(list(letters)))}
+    sent = execute(session, _select_letters(decision_ids=list(letters))).scalars()
+    letters |= {letter.decision_id: letter for letter in sent}
     memo.preload(session, "letter of decision", letters)
 
 
@@ -303,7 +304,12 @@ def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
 def find_recorded_decision(session: Session, record_id: int) -> RecordedDecision | None:
     """Return the § of a record, or None."""
     key = f"paragraph of record {record_id}"
-    return memo.memoize(session, key, lambda: session.scalar(select(RecordedDecision).filter_by(record_id=record_id)))
+    return memo.memoize(session, key, lambda: execute(session, _select_recorded_decision(record_id=record_id)).scalar())
+
+
+@prepared
+def _select_recorded_decision(*, record_id: int) -> Statement:
+    return select(RecordedDecision).filter_by(record_id=record_id)
 
 
 def find_delegate(session: Session, record_id: int | None) -> str | None:
@@ -328,10 +334,11 @@ def _select_awaiting(*, case_id: int | None, number: int) -> Statement:
 def find_letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
     """Return the letter about a decision, or None."""
     key = f"letter of decision {decision_id}"
-    return memo.memoize(session, key, lambda: session.scalar(_select_letters([decision_id])))
+    return memo.memoize(session, key, lambda: execute(session, _select_letters(decision_ids=[decision_id])).scalar())
 
 
-def _select_letters(decision_ids: Sequence[int]) -> Select[models.DecisionLetter]:
+@prepared
+def _select_letters(*, decision_ids: Sequence[int]) -> Statement:
     return (
         select(models.DecisionLetter)
         .where(models.DecisionLetter.decision_id.in_(decision_ids))

@@ -197,7 +197,13 @@ def is_version_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bo
 
 def find_version_id_of_record(session: Session, record_id: int) -> int | None:
     """Return the id of the attested version that a record in the register holds, or None."""
-    return session.scalar(
+    version_id: int | None = execute(session, _select_version_id_of_record(record_id=record_id)).scalar()
+    return version_id
+
+
+@prepared
+def _select_version_id_of_record(*, record_id: int) -> Statement:
+    return (
         select(MinutesVersion.id)
         .join(RecordFile, RecordFile.file_version_id == MinutesVersion.file_version_id)
         .where(RecordFile.record_id == record_id)

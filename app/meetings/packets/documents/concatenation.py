@@ -5,6 +5,7 @@ Each page gets its stamp and its number on top of its contents; nothing is decod
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from io import BytesIO
 from typing import Any, BinaryIO
 
@@ -199,7 +200,7 @@ class Joiner:
         self._page += 1
 
     def _serialize_entry(self, name: str, value: Any, numbers: Mapping[Key, int]) -> bytes:
-        return _serialize_primitive(NameObject(name)) + b" " + self._serialize(value, numbers)
+        return _serialize_key(name) + b" " + self._serialize(value, numbers)
 
     def _serialize(self, value: Any, numbers: Mapping[Key, int]) -> bytes:
         """Serialize a PDF value, with its references renumbered."""
@@ -300,6 +301,11 @@ def _serialize_primitive(value: PdfObject) -> bytes:
     stream = BytesIO()
     value.write_to_stream(stream)
     return stream.getvalue()
+
+
+@lru_cache(maxsize=256)
+def _serialize_key(name: str) -> bytes:
+    return _serialize_primitive(NameObject(name))
 
 
 def _serialize_link(link: Link) -> bytes:
