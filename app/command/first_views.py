@@ -11,7 +11,10 @@ from flask import Flask, g, request
 from sqlalchemy.exc import SQLAlchemyError
 from werkzeug.exceptions import HTTPException
 
+from app.association.accounts.queries import find_open_session
 from app.association.organisation import queries as organisation
+from app.association.organisation.queries.seats import load_seats
+from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.days import date_slug
 from app.kernel.core.errors import NotFound
@@ -34,6 +37,7 @@ def render_pages(app: Flask) -> list[str]:
     """
     rendered = []
     try:
+        _run_login_queries(app)
         rendered = [path for path in _list_paths(app) if _render(app, path)]
     except SQLAlchemyError, NotFound:
         pass  # the checks at the start have said so, or there is no board yet
@@ -52,6 +56,13 @@ def warm_up_forked_process(app: Flask) -> None:
     with suppress(Exception):  # ``render_pages`` has logged it
         if _PAGES[0] in _list_paths(app):
             _render(app, _PAGES[0])
+
+
+def _run_login_queries(app: Flask) -> None:
+    """Ask what every request asks about its user, for nobody. The pages' stand-in director has no login."""
+    with app.app_context(), db.new_session(read_only=True) as session:
+        find_open_session(session, "no token", now=clock.now())
+        load_seats(session, _WARM_UP_ACTOR, clock.today())
 
 
 def _list_paths(app: Flask) -> list[str]:

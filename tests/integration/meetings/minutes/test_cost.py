@@ -39,3 +39,16 @@ def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_f
     meeting = f"/sammantraden/{bench.LARGE_MEETING}"
     assert first_views.render_pages(app)[-3:] == ["/sok/forslag?q=protokoll", meeting, f"{saving.MINUTES}?oppen=1"]
     assert app.extensions["engine"].pool.checkedin() == 0
+
+
+def test_the_warm_up_runs_every_statement_of_a_first_overview(tmp_path):
+    app = bench.create_throwaway_app(tmp_path)
+    saving.seed_open_meeting(app)
+    client = bench.log_in_as_director(app)
+
+    with bench.record_statements(app) as warm_up:
+        first_views.render_pages(app)
+    with bench.record_statements(app) as overview:
+        assert client.get("/oversikt").status_code == 200
+
+    assert {sql for sql, _ in overview} - {sql for sql, _ in warm_up} == set()
