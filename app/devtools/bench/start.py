@@ -27,6 +27,7 @@ from app.kernel.ops import schema
 KLUBBA = (sys.executable, "-P", "-m", "app.command")
 HELP_BUDGET = RUN_BUDGET = 2.0
 ROUNDS = 5
+_STARTS = 7  # each gives only one first view of a page
 PAGES = (
     ("Översikt", "/oversikt", budgets.PAGE),
     ("list of meetings", "/sammantraden", budgets.PAGE),
@@ -50,7 +51,7 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     load_ms = _time_command(env, "routes", rounds=3)
     with start_server(env):
         pass  # the first start after a change compiles the templates
-    starts = [list(_measure_start(env, cookie, load_ms)) for _ in range(bench.STARTS)]
+    starts = [list(_measure_start(env, cookie, load_ms)) for _ in range(_STARTS)]
     yield from map(bench.choose_median_row, zip(*starts, strict=True))
 
 
