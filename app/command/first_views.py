@@ -59,7 +59,7 @@ def warm_up_forked_process(app: Flask) -> None:
 
 
 def _run_login_queries(app: Flask) -> None:
-    """Ask what every request asks about its user, for nobody. The pages' stand-in director has no login."""
+    """Compile the queries that load a request's user. ``_render`` does not run them, since it skips the login."""
     with app.app_context(), db.new_session(read_only=True) as session:
         find_open_session(session, "no token", now=clock.now())
         load_seats(session, _WARM_UP_ACTOR, clock.today())

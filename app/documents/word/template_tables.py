@@ -53,7 +53,10 @@ def fit_tables(xml: bytes, look: TemplateStyles, printed: Container[bytes]) -> b
 
 
 def _reduce_printed_tables(xml: bytes, printed: Container[bytes]) -> bytes:
-    """Replace each printed table by what it adds to a cell around it: as many characters, and a paragraph a row."""
+    """Replace each generated table with a placeholder that has as many characters, and one paragraph for each row.
+
+    A template's row that contains such a table can then be checked for its height without parsing.
+    """
     before, *starts = xml.split(b"<w:tbl>")
     pieces = [before]
     for start in starts:
