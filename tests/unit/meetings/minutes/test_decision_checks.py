@@ -32,8 +32,8 @@ ADDITION = motion(5, MotionKind.ADDITION, "följa upp")
 APPROVED, FELL = finding(PROPOSAL, REJECTION), finding(REJECTION, PROPOSAL)
 
 
-def list_codes(facts, paragraph, **how):
-    return [p.code.removeprefix("freeze.") for p in decision_problems(facts, paragraph, **how)]
+def list_codes(facts, paragraph):
+    return [p.code.removeprefix("freeze.") for p in decision_problems(facts, paragraph)]
 
 
 def list_problem_codes(*acts, **values):
@@ -148,7 +148,6 @@ def test_a_stored_decision_that_no_longer_follows_is_refused_until_it_is_locked(
 
     assert list_codes(facts, outdated) == ["decision_outdated"]
     assert list_codes(facts, locked) == []
-    assert list_codes(facts, locked, even_if_locked=True) == ["decision_outdated"]
 
 
 def test_a_postponement_that_release_2_stored_in_free_text_is_stated_again():

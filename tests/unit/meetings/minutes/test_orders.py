@@ -52,9 +52,16 @@ def check_every_end(motions, results, seen):
     if results in seen:
         return
     seen.add(results)
-    findings = [finding(OPTIONS[winner], OPTIONS[loser]) for winner, loser in results]
+    findings = [
+        replace(finding(OPTIONS[winner], OPTIONS[loser]), id=turn) for turn, (winner, loser) in enumerate(results, 1)
+    ]
     facts, paragraph = matter(*motions, *findings, proposal=(), ruling=PROPOSED, draft=DRAFT)
-    if codes := {problem.code for problem in decision_problems(facts, paragraph)}:
+    problems = list(decision_problems(facts, paragraph))
+    if [problem.code for problem in problems] == ["freeze.answers_in_circle"]:
+        _, turn = problems[0].act
+        check_every_end(motions, results[: turn - 1] + results[turn:], seen)
+        return
+    if codes := {problem.code for problem in problems}:
         assert codes <= {"freeze.motion_not_put", "freeze.proposal_lost"}, results
         question = tuple(SIDES[side] for side in list_pending(facts, paragraph)[0].sides)
         for result in (question, question[::-1]):
@@ -63,7 +70,8 @@ def check_every_end(motions, results, seen):
     last = [result for turn, result in enumerate(results) if set(result) not in map(set, results[turn + 1 :])]
     (winner,) = (side for side, ruling in RULINGS.items() if ruling == paragraph.ruling)
     assert winner in list_possible_winners(last), results
-    assert not recount(facts, paragraph).has_vanished_winner(), results
+    counted = recount(facts, paragraph)
+    assert (counted.describe_conflict(paragraph.ruling), counted.has_vanished_winner()) == ("", False), results
     if results and set(results[-1]) == MAIN and winner != "rejection":
         assert proposition_sentences(facts, 1)[-1].endswith(f"bifaller {NAMES[winner]}."), results
 
@@ -148,6 +156,20 @@ def test_the_audit_accepts_what_the_lock_accepts_when_amendments_concern_differe
 )
 def test_questions_in_a_circle_grant_only_what_has_beaten_what_stood(order, ruling):
     assert lock_and_recount(MIXED["whole and clause"], order) == (ruling, [])
+
+
+@pytest.mark.parametrize(
+    ("order", "ruling"),
+    [
+        ("AP BA PB PR BR", None),  # the amendment lost to the proposal, which was then approved
+        ("RP AR PA PB BR", None),
+        ("AP BA PB PR", PROPOSED),
+        ("AP BA RB PR", PROPOSED),  # the proposal is put again, since what beat it has fallen
+        ("PB AB AP RB PR", LOWER.ruling),  # as many questions, and no circle
+    ],
+)
+def test_answers_that_go_round_more_than_once_are_not_locked(order, ruling):
+    assert lock_and_recount(((), ()), order) == (ruling, [])
 
 
 @pytest.mark.parametrize("is_put", [True, False])

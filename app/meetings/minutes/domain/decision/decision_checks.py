@@ -187,11 +187,9 @@ def with_wording_answer(query: ConfirmationQuery, decision: Decision, document: 
     )
 
 
-def decision_problems(
-    facts: MinutesFacts, paragraph: ParagraphFacts, *, even_if_locked: bool = False
-) -> Iterator[Problem]:
+def decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Yield where a §'s decision does not follow from its questions; skip a locked §."""
-    if paragraph.immediate_version is None or even_if_locked:
+    if paragraph.immediate_version is None:
         yield from _list_decision_problems(facts, paragraph)
 
 
@@ -210,6 +208,13 @@ def _find_decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> I
         sentence = "det framgår inte vad som bordläggs eller återremitteras. Ange utfallet igen."
         yield paragraph.problem("outcome_not_said", sentence)
     yield from _question_problems(facts, paragraph)
+    if answer := question_results.find_contradiction(paragraph, decision.standing):
+        sentence = (
+            "propositionerna och omröstningarna motsäger varandra, så det framgår inte vad som vann. "
+            "Rätta den fråga som är fel, eller ta bort den."
+        )
+        yield _problem_at_act(paragraph, answer.act, "answers_in_circle", sentence)
+        return  # the other checks depend on who won
     yield from _motion_problems(facts, paragraph, decision)
     yield from _outcome_conflicts(facts, paragraph, decision)
     yield from _ruling_conflicts(paragraph, decision)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import takewhile
 
 from app.meetings.minutes.domain.decision.decision_draft import RULING_KEY
@@ -187,13 +188,14 @@ def is_main_amendment(motion: MotionFacts) -> bool:
     return motion.kind is MotionKind.AMENDMENT and motions.overlap(motion.keys, [RULING_KEY])
 
 
+def _replaces_part(paragraph: ParagraphFacts, key: int, side: Option) -> bool:
+    motion = question_wording.motion_of(paragraph, side)
+    return motion is not None and motions.replaces_parts(motion) and motions.overlap(motion.keys, [key])
+
+
 def _find_loss(paragraph: ParagraphFacts, answers: Sequence[Answer], key: int) -> Answer | None:
     """Return the last loss of a proposed part or of what beat it, unless the proposal has won since."""
-
-    def concerns(side: Option) -> bool:
-        motion = question_wording.motion_of(paragraph, side)
-        return motion is not None and motions.replaces_parts(motion) and motions.overlap(motion.keys, [key])
-
+    concerns = partial(_replaces_part, paragraph, key)
     loss: Answer | None = None
     heir: Option | None = None
     for answer in answers:
@@ -219,6 +221,23 @@ def _is_defeated(answers: Sequence[Answer], side: Option) -> bool:
     """Return whether a side has lost, unless the answers form a cycle and the last decides."""
     beaten = _list_beaten(answers, side)
     return any(answer.loser == side and answer.winner not in beaten for answer in answers)
+
+
+def find_contradiction(paragraph: ParagraphFacts, standing: Standing) -> Answer | None:
+    """Return an answer in a circle, if a part has had more questions than it has sides.
+
+    A meeting can go once round: the proposal is put again when what beat it has fallen. Past that, no side has won.
+    """
+    for key in paragraph.draft.parts:
+        answers = [
+            answer
+            for answer in standing.answers
+            if all(side in MAIN_QUESTION.sides or _replaces_part(paragraph, key, side) for side in answer.question.sides)
+        ]
+        circular = [answer for answer in answers if answer.winner in _list_beaten(answers, answer.loser)]
+        if circular and len(answers) > len({side for answer in answers for side in answer.question.sides}):
+            return circular[0]
+    return None
 
 
 def _list_beaten(answers: Sequence[Answer], winner: Option) -> set[Option]:
