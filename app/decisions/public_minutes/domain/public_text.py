@@ -122,8 +122,7 @@ def _select_paragraph_fields(paragraph: Mapping[str, Any], corrections: Sequence
 def iter_texts(node: Any, *steps: str) -> Iterator[tuple[str, str]]:
     """Yield (path, text) for every readable text in a snapshot, in order."""
     if isinstance(node, str):
-        if node:
-            yield ".".join(steps), node
+        yield ".".join(steps), node
     elif isinstance(node, Mapping | Sequence):
         for name, inner in node.items() if isinstance(node, Mapping) else enumerate(node):
             if inner and name not in _NOT_TEXT:

@@ -127,3 +127,17 @@ def test_a_typed_person_with_anothers_address_is_asked_about(db_session, world, 
         "/forbundet/personer/ny", data=office.get("/forbundet/personer/ny").form() | person | {"given_name": "Ada"}
     )
     assert world.chair.person.name in office.get(added.location).words
+
+
+def test_only_the_chosen_committee_seats_end_with_the_term(db_session, world, director, office):
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    ending, kept = (
+        create_seat(db_session, user.person, Role.REGULAR, body=committee) for user in (world.chair, world.vice_chair)
+    )
+    places = [place for place in terms.list_places(db_session) if place.holder]
+    again = [terms.Appointment(place, place.holder.person_id, place.role) for place in places]
+    term = {"first_day": FIRST_DAY, "last_day": date(2023, 3, 31)}
+
+    terms.start_term(db_session, actor=director, appointments=again, ending_seat_ids=[ending.id], **term)
+
+    assert (ending.valid_to, kept.valid_to) == (LAST_DAY_OF_OLD_TERM, None)

@@ -14,6 +14,7 @@ from app.decisions.assignments.models import Commission
 from app.decisions.assignments.routes import list_commission_tasks
 from app.funding.preparation.queries.summonses import list_points
 from app.funding.preparation.services.group_meeting import meetings as group_meetings
+from app.funding.preparation.services.group_meeting.summons_content import add_commissions
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -568,3 +569,16 @@ def test_a_commission_to_a_group_is_a_point_at_its_next_meeting(scenario, db_ses
     headings = [[point.heading for point in list_points(db_session, meeting.id)] for meeting in planned or plan()]
     source = f"Styrelsen {scenario.meeting.held_on}, {scenario.paragraph.label}"
     assert headings == [[f"Uppdrag att ta fram en plan ({source})"], []]
+
+
+def test_a_later_meeting_passes_on_only_its_own_commissions(scenario, db_session, world, clock):
+    scenario.give(to_words=world.group.name)
+    held_on = kernel_clock.today() + timedelta(days=200)
+    meeting = group_meetings.create_meeting(db_session, actor=scenario.actor, body_id=world.group.id, held_on=held_on)
+    scenario.attest()
+    (point,) = list_points(db_session, meeting.id)
+    point.heading = "Planen"
+
+    add_commissions(db_session, scenario.actor, world.group, paragraph_ids={scenario.paragraph.id + 1})
+
+    assert [point.heading for point in list_points(db_session, meeting.id)] == ["Planen"]

@@ -1,10 +1,18 @@
 """One line under "Expedieras till" can stand for several addresses, or for all members."""
 
-import pytest
+from datetime import date
 
+import pytest
+from sqlalchemy import select, update
+
+from app.association.organisation.models import Seat
 from app.association.organisation.queries import list_members
-from app.decisions.extracts import queries
+from app.decisions.extracts import queries, services
+from app.decisions.extracts.domain import DeliveryMethod
+from app.decisions.extracts.models import DispatchRecipient
 from app.kernel.core import clock
+from app.kernel.core.actor import Role
+from app.kernel.core.errors import DomainError
 from tests.factories import cycle
 from tests.integration.decisions.extracts.test_corrected_recipients import EXTRACTS, PAGE, Dispatcher
 
@@ -117,3 +125,13 @@ def test_the_member_that_was_left_gets_the_extract_once_it_has_an_address(desk):
 
     assert desk.send() == ["n@post.example"]
     assert len(desk.rows) == 4
+
+
+def test_an_extract_to_the_auditors_needs_an_address_when_there_is_no_auditor(db_session, world, as_user, outbox):
+    desk = Dispatcher(db_session, world, as_user(world.director), outbox, "Revisorerna")
+    db_session.execute(update(Seat).filter_by(role=Role.AUDITOR).values(valid_to=date(2015, 12, 31)))
+    rows = db_session.scalars(select(DispatchRecipient.id)).all()
+    about = {"actor": cycle.office(world), "meeting_id": desk.meeting.id, "numbers": (5,)}
+
+    with pytest.raises(DomainError, match=r"dispatch\.no_address"):
+        services.send_extracts(db_session, choices=[services.Choice(tuple(rows), DeliveryMethod.MAIL, "")], **about)

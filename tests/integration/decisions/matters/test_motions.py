@@ -18,6 +18,7 @@ from app.meetings.minutes.domain.voting.reservations import reservation_sentence
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import find_current_version
 from app.meetings.minutes.services.decision import outcomes
+from app.meetings.minutes.services.voting.deliberation import remove_from_paragraph
 from tests.factories import cycle
 from tests.integration.decisions.matters.sitting import KR, PROPOSAL, REJECTION, TODAY, grant
 
@@ -274,3 +275,18 @@ def test_who_loses_on_a_referral_may_stand_aside_and_dissent(world, application,
         f"{name} reserverar sig mot beslutet att avgöra ärendet i dag.",
         f"{name} deltar inte i beslutet.",
     ]
+
+
+def test_votes_that_contradict_each_other_are_not_locked(application, sitting):
+    lower, lowest = sitting.amend(100_000), sitting.amend(50_000)
+    for yes, no in ((lower, PROPOSAL), (lowest, lower), (PROPOSAL, lowest), (PROPOSAL, REJECTION), (lowest, REJECTION)):
+        sitting.vote(yes, no, "jjjnn")
+
+    sitting.assert_lock_refuses("answers_in_circle")
+
+    mistake = sitting.paragraph.deliberation.ballots[-1]
+    where = {"actor": cycle.office(sitting.world), "meeting": sitting.meeting, "paragraph_id": sitting.paragraph.id}
+    remove_from_paragraph(sitting.session, part=mistake.part, row_id=mistake.id, **where)
+    sitting.attest()
+
+    assert application.granted_ore == 600_000 * KR

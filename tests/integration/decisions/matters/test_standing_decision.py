@@ -7,6 +7,7 @@ import pytest
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes import queries
+from app.meetings.minutes.services.decision.rulings import cite_standing_decision
 from tests.factories import board, cycle
 from tests.factories.meetings import create_meeting
 from tests.integration.decisions.matters.sitting import PROPOSAL, Sitting, grant, hold
@@ -33,3 +34,24 @@ def test_the_amounts_of_a_reconsideration_are_typed_in_the_motion(db_session, wo
     assert " ".join(f"Ja-röst innebär {standing}".split()) in " ".join(ballot["inledning"].split())
     assert "förslaget" not in str(signed)
     assert application.granted_ore == kronor * 100
+
+
+def test_no_paragraph_is_cited_for_a_matter_that_no_meeting_has_treated(db_session, world):
+    application = board.create_ready_application(db_session, world)
+
+    assert cite_standing_decision(db_session, application.case_id) == "det tidigare beslutet"
+
+
+def test_a_later_paragraph_that_changed_nothing_is_not_cited(db_session, world, office):
+    application = board.create_decided_application(db_session, world)
+    standing = f"beslutet i {application.paragraph_label} den {format_day(application.decided_on)}"
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    agenda.add_item(
+        db_session, actor=cycle.office(world), meeting=meeting, heading="Läget", case_id=application.case_id
+    )
+    sitting = Sitting(db_session, world, office, hold(db_session, world, meeting), application.case_id)
+    sitting.save("inte ändra det tidigare beslutet")
+    sitting.save(do="confirm")
+    sitting.attest()
+
+    assert cite_standing_decision(db_session, application.case_id).split() == standing.split()

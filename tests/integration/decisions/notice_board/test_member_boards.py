@@ -200,3 +200,14 @@ def test_announcing_again_replaces_a_notice_that_is_down_but_not_one_that_is_up(
     postings.announce_again(db_session, posting_id=down.id, **where)
 
     assert (down.broken_at is not None, still_up.broken_at) == (True, None)
+    with pytest.raises(DomainError, match=r"posting\.before_earlier"):
+        post(db_session, meeting, boards[0], date(2016, 12, 10))  # the earlier notice was still up then
+    assert post(db_session, meeting, boards[0], date(2016, 12, 14)).last_day == date(2017, 1, 4)
+
+
+def test_a_notice_that_is_still_up_is_no_reason_to_announce_again(db_session, world):
+    meeting, _ = cycle.create_attested_minutes(db_session, world)
+    (posting,) = queries.list_meeting_postings(db_session, meeting.id)
+
+    with pytest.raises(DomainError, match=r"posting\.not_early"):
+        postings.announce_again(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)

@@ -15,6 +15,7 @@ from app.finance.activities.queries import list_projects
 from app.finance.books import queries, services
 from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import LinePlacement
+from app.finance.books.models import Book
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.ledger.queries import read_ledger
@@ -524,3 +525,16 @@ def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
         projects_by_name["Lotsen"]: 200_00,
     }
     assert booked.lines["structural"] == 200_00  # the account calls the other one individinriktad
+
+
+def test_an_account_that_only_this_year_has_changes_no_other_year(office):
+    office.use(sie(), rad_4010="structural")
+    placing = office.send(office.bring(sie(NEXT_YEAR_RECORDS, year=2017)))
+    office.send(placing)
+    earlier = queries.find_outcome(office.session, 2016).lines
+
+    response = office.fill(placing.request.path, rad_6420="staff", everywhere="y")
+
+    assert "ändrad också i" not in response.words
+    assert queries.load_placements(office.session, office.session.get_one(Book, 2))["6420"].line == "staff"
+    assert queries.find_outcome(office.session, 2016).lines == earlier

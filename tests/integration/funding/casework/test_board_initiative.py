@@ -15,6 +15,8 @@ from app.decisions.matters.queries.findings import list_open
 from app.decisions.matters.services import audit
 from app.devtools.seed_files import one_page_pdf
 from app.finance.budget import queries as budgets
+from app.funding.agreements.queries import find_agreement
+from app.funding.agreements.services import apply_by_letter
 from app.funding.applications.domain.grant_changes import Topic
 from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
@@ -27,7 +29,9 @@ from app.funding.ledger.queries import read_grants
 from app.funding.payments.queries import load_payee
 from app.funding.rulings.queries import find_sent_letter
 from app.funding.rulings.services.letters import get_decision_and_letter
+from app.kernel.core.errors import DomainError
 from app.meetings.agenda.queries.items.agenda import list_item_annexes, list_items_about_case
+from app.meetings.agenda.services.items.agenda import add_item
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services.decision import decision_clauses
 from app.meetings.minutes.services.paragraphs import paragraph_edits
@@ -36,7 +40,7 @@ from tests.factories.changes import Story
 from tests.factories.grants import KR, find_last_application, import_grant, read_kronor, sign_in_words
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
-from tests.integration.decisions.matters.sitting import Sitting
+from tests.integration.decisions.matters.sitting import Sitting, hold
 from tests.integration.decisions.matters.test_faults_of_other_matters import hold_on_budget
 from tests.integration.funding.casework.test_registration import drop, submit
 from tests.support.clicks import Visitor
@@ -534,3 +538,52 @@ def test_a_real_meetings_decisions_reach_the_ledger_and_the_letters(db_session, 
     assert granted["beslutet"].split() == ["den", "24", "februari", "2017,", "§", str(extending.number + 1)]
     assert (applied[1].granted_ore, refused["summa"], bool(refused["overklagande"])) == (0, "", True)
     assert audit.list_findings(db_session) == list_open(db_session) == list_awaiting_letter(db_session) == []
+
+
+def test_a_removed_proposal_leaves_its_agenda(db_session, world, office, running):
+    create_meeting(db_session, world)
+    clerk = Visitor(office, f"/insatser/{running[BRON].id}").follow("Föreslå en ändring")
+    clerk.submit("Spara förslaget", ends_on="2017-06-30", reason="Mer tid behövs.")
+    change = find_last_application(db_session)
+    assert change.state is ApplicationState.ON_AGENDA
+
+    Visitor(office, f"{START}/{change.case_id}").submit("Avskriv ärendet")
+
+    assert (change.state, list(list_items_about_case(db_session, change.case_id))) == (ApplicationState.DISMISSED, [])
+
+
+def test_one_att_sats_gives_two_grants_more_money_and_no_new_day(db_session, world, office, running):
+    _, paragraph = sign_in_words(db_session, world, "Mer pengar", f"ge {BRON} 10 000 kr och {MYRAN} 5 000 kr till")
+
+    open_form(office, running[BRON], paragraph).submit("Lämna för bekräftelse", ore_2017_1="100 000")
+
+    assert [(change.name, change.applied_ore) for change in list_changes(db_session)] == [(BRON, 10_000 * KR)]
+
+
+@pytest.fixture
+def extension(db_session, world, office, running):
+    meeting = create_meeting(db_session, world)
+    Visitor(office, f"{START}/andring/{running[BRON].case_id}").submit("Spara", ends_on="2017-06-30", reason="Tid.")
+    grants.hold_and_sign(db_session, world, meeting)
+    return find_last_application(db_session)
+
+
+def test_choosing_the_letter_voids_a_drafted_agreement(db_session, office, extension):
+    clerk = Visitor(office, f"/ansokningar/{extension.id}/overenskommelse").submit("Spara")
+    assert find_agreement(db_session, extension.id) is not None
+
+    clerk.open(f"/ansokningar/{extension.id}/overenskommelse").submit("Låt beslutsmeddelandet räcka")
+
+    assert (extension.letter_suffices, find_agreement(db_session, extension.id)) == (True, None)
+
+
+def test_the_letter_waits_while_a_new_decision_on_the_change_awaits_signatures(db_session, world, office, extension):
+    Visitor(office, f"/ansokningar/{extension.id}/beslutsmeddelande").submit("Låt beslutsmeddelandet räcka")
+    meeting = create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    add_item(db_session, actor=cycle.office(world), meeting=meeting, heading="Omprövning", case_id=extension.case_id)
+    sitting = Sitting(db_session, world, office, hold(db_session, world, meeting), extension.case_id)
+    sitting.save("", ruling_verdict="reject", ruling_reasons="Tiden behövs inte.")
+    sitting.lock()
+
+    with pytest.raises(DomainError, match=r"decision\.awaits_signatures"):
+        apply_by_letter(db_session, cycle.office(world), extension)

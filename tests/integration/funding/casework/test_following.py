@@ -22,6 +22,7 @@ from app.funding.applications.notifications import list_recipients
 from app.funding.applications.queries import list_attachments, list_collaborators
 from app.funding.applying.services import drafts
 from app.funding.applying.services.changes import begin_change
+from app.funding.applying.services.corrections import correct_applied_amounts
 from app.funding.initiatives.queries import find_initiative_for_application
 from app.funding.preparation.queries.group_meetings import find_report_item
 from app.funding.rulings.queries import find_proposal, read_ruling
@@ -372,6 +373,11 @@ def test_rattelse_changes_the_amount_applied_for(office, as_user, db_session, wo
     assert placed.submissions[-1].applied_years == {2017: 10_000_00, 2018: 50_000_00}
     assert "avslå" not in office.get(f"/ansokningar/{placed.id}/beslutsmeddelande").words
     assert list_violations(db_session) == []
+
+    versions = len(placed.submissions)
+    correct_applied_amounts(db_session, None, placed, {"2017": 10_000_00})  # as every later rättelse repeats it
+    db_session.expire_all()
+    assert len(placed.submissions) == versions
 
 
 def test_grant_that_came_as_a_file_gets_goals(office, initiative):

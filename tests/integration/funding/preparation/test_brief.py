@@ -231,3 +231,19 @@ def test_the_brief_prints_the_summary_once_and_names_its_author(db_session, worl
     assert text.count("Unga får stöd") == 1
     assert initiative["summary"].strip() in text
     assert world.director.person.name in text
+
+
+def test_rule_frame_an_own_brief_has_no_table_without_a_frame(db_session, world):
+    use_own_template(db_session, world, kinds.BEREDNINGSUNDERLAG)
+
+    assert briefs.build_brief(db_session, create_application_in_preparation(db_session, world))["ram"] == []
+
+
+def test_rule_frame_the_brief_of_a_decided_application_counts_its_grant_once(db_session):
+    world = create_world(db_session)
+    use_own_template(db_session, world, kinds.BEREDNINGSUNDERLAG)
+    db_session.add(FundFrame(year=2017, ore=500_000_000, source="Budget 2017"))
+
+    row = briefs.build_brief(db_session, board.create_decided_application(db_session, world))["ram"][0]
+
+    assert [row[name].replace("\u00a0", " ") for name in ("kvar", "efter")] == ["5 000 000 kr", "4 850 000 kr"]

@@ -439,3 +439,12 @@ def test_a_corrected_day_before_the_completion_starts_no_new_round(db_session, w
     moved = correct_meeting_day(db_session, world, application, date(2017, 2, 13))
 
     assert (moved.id, moved.meets_on, moved.position) == (first.id, date(2017, 2, 13), Stance.GRANT)
+
+
+def test_a_committee_gets_no_group_meeting(db_session, world):
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+
+    with pytest.raises(DomainError, match=r"preparation\.not_preparatory"):
+        meetings.plan_meetings(
+            db_session, actor=director_actor(world), body_id=committee.id, days=[DAY], occasion=meetings.Occasion()
+        )

@@ -185,6 +185,11 @@ def test_one_press_makes_report_briefs_proposals_and_items(client, db_session, w
     assert len(told) == 5
     assert not any(name in told[0].body for name in APPLIED)
 
+    meeting.annexes[0].title = "Gruppens anteckningar"
+    db_session.commit()
+    assert post(client, {"do": "report", "place": "Norrsele"}).status_code == 303
+    assert list_annexes(db_session, meeting) == annexes | {"Rapport från LSG": ["Gruppens anteckningar"]}
+
 
 def test_a_press_with_one_left_blank_and_then_too_much_says_so(client, db_session, world, applications):
     press = {"do": f"agenda:{create_meeting(db_session, world, held_on=date(2017, 3, 24)).id}"}

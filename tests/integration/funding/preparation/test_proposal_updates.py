@@ -89,3 +89,12 @@ def test_proposal_to_refer_back_stays_in_its_paragraph_after_a_correction(
     (row,) = (row for row in list_paragraphs(db_session, meeting.id) if row.case_id == placed.case_id)
     assert "Nästa steg" in row.heading
     assert (item.ruling, proposed["verdict"]) == (proposed, "refer_back")
+
+
+def test_an_annex_title_that_the_office_has_typed_stays(office, db_session, placed, item):
+    list_item_annexes(db_session, item)[1].title = "Kommunens ansökan"
+    db_session.commit()
+
+    correct(office, placed, name="Nästa steg")
+
+    assert [row.title for row in list_item_annexes(db_session, item)[1:]] == ["Kommunens ansökan"]

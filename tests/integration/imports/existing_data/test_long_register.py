@@ -20,7 +20,9 @@ from app.imports.existing_data.services.file_reader import read_file
 from app.kernel.core.settings import settings
 from app.kernel.database import audit_log, counters, outages
 from app.kernel.database.storage import get_storage
+from tests.factories.grants import import_grant
 from tests.factories.moving import upload_for_import
+from tests.factories.people import create_world
 
 FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
 2015/1;Lokal;2015-01-05;In;Älvby kommun;Offert;2015-02-01;
@@ -115,3 +117,29 @@ def test_an_import_goes_on_and_stops_writing_its_note_when_that_fails(db_session
         counter.advance()
 
     assert (counter.done, progress.count_done(1)) == (50, 0)
+
+
+def import_cases(session, *rows):
+    content = "\n".join([FILE.splitlines()[0], *(f"{row};In;Regionen;Brev;;" for row in rows)]).encode()
+    reading = read_file("fler.csv", content, load_import_context(session), KINDS["register"])
+    save.save_import(session, actor=None, move=draft_services.add_to_draft(session, actor=None, readings=[reading]))
+
+
+def test_a_number_with_another_spelling_is_the_same_case_only_with_the_same_heading(db_session, office):
+    import_register(db_session)
+
+    import_cases(db_session, "2015-02;Revision;2015-02-05", "2015-03;Försäkringar;2015-03-09")
+
+    headings = dict(db_session.execute(select(Case.number, Case.heading)).all())
+    assert [headings.get(number) for number in ("2015-02", "2015/3", "2015-03")] == [None, "Resor", "Försäkringar"]
+
+
+def test_the_register_names_a_case_that_came_with_its_initiative(db_session):
+    initiative = import_grant(db_session, create_world(db_session), "Bron", {2016: 300_000})
+    case = db_session.get_one(Case, initiative.case_id)
+    case.heading = "Medfinansiering av Bron"
+    import_cases(db_session, f"{case.number};{case.heading};2016-01-11")  # so that only the heading is new below
+
+    import_cases(db_session, f"{case.number};Ansökan från Bron;2016-01-11")
+
+    assert case.heading == "Ansökan från Bron"

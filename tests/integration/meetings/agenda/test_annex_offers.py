@@ -108,3 +108,12 @@ def test_a_report_whose_figures_are_gone_is_shown_as_outdated_and_a_press_says_w
     assert get_offer().title.endswith("2015 (uppgifterna har ändrats)")
     with pytest.raises(DomainError, match=r"report\.no_initiatives"):
         annex_offers.accept_offer(db_session, key=get_offer().key, **about)
+
+
+def test_the_minutes_are_not_offered_without_an_item_about_them(db_session, world):
+    cycle.create_attested_minutes(db_session, world)
+    meeting = make.create_meeting(db_session, world)
+    items = agenda.load_agenda(db_session, meeting.id)
+    others = [item for item in items if item.standing is not StandingPart.PREVIOUS_MINUTES]
+
+    assert [len(services.list_offers(db_session, meeting, each)) for each in (items, others)] == [1, 0]

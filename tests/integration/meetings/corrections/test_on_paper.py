@@ -26,8 +26,10 @@ from app.site.messages.domain import Enclosures
 from app.site.messages.services.attachments import choose_case_files
 from tests.factories import cycle, immediately
 from tests.factories.deciding import mark_secret
+from tests.factories.people import PASSWORD
 from tests.factories.signatures import small_pdf
 from tests.support import scans
+from tests.support.second_factor import build_signing_credentials
 
 DAY = "/sammantraden/2016-11-18"
 HEADING = {"was": "tre insatser", "should_be": "en insats"}
@@ -191,3 +193,27 @@ def test_rule_unl_annexed_minutes_have_their_rattelse_beside_them(db_session, wo
 
     assert titles[0] == "Protokoll 2016-11-18"
     assert titles[1:] == [db_session.scalars(select(Correction)).one().file_version.document.title]
+
+
+def test_nobody_is_asked_by_email_to_sign_a_rattelse_on_paper(db_session, world, as_user, url, outbox):
+    chair = as_user(world.chair)
+    sent = len(outbox())
+    review = chair.post(url, data=chair.get(url).form(url) | {"reason": "Felskrivning."} | DECISION)
+
+    form = review.form(f"{url}/underteckna") | build_signing_credentials(db_session, world.chair, PASSWORD)
+    db_session.commit()
+    assert chair.post(f"{url}/underteckna", data=form).status_code == 303
+
+    assert len(db_session.scalars(select(CorrectionProposal)).one().signatures) == 1
+    assert len(outbox()) == sent
+
+
+def test_minutes_annexed_to_no_item_get_no_rattelse_beside_them(db_session, world, office, url):
+    later = cycle.create_summoned_meeting(db_session, world, date(2016, 12, 16))
+    (offer,) = list_offers(db_session, later, load_agenda(db_session, later.id))
+    accept_offer(db_session, actor=cycle.office(world), meeting=later, key=offer.key)
+    later.annexes[0].agenda_item_id = None
+
+    correct_heading(office, url, world)
+
+    assert [annex.title for annex in list_annexes(db_session, later.id)] == ["Protokoll 2016-11-18"]

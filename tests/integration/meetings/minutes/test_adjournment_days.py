@@ -28,6 +28,7 @@ from app.meetings.minutes.services.lifecycle import adjournment_days, date_corre
 from app.meetings.minutes.services.lifecycle.breaks import remove_adjournment
 from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting
 from app.meetings.minutes.services.locking import minutes_lock
+from app.meetings.minutes.services.paragraphs.paragraph_edits import move_paragraph
 from tests.factories import cycle
 from tests.integration.meetings.agenda.test_calendar_clients import CalendarClient
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -337,3 +338,14 @@ def test_an_adjournment_is_a_new_version_for_the_calendars(sitting) -> None:
     act(sitting, adjournment_days.adjourn_to_day, **build_values(sitting))
 
     assert sitting.meeting.calendar_sequence == 1
+
+
+def test_moving_another_paragraph_leaves_the_start_of_the_second_day(sitting, db_session) -> None:
+    act(sitting, adjournment_days.adjourn_to_day, **build_values(sitting))
+    first = sitting.about("Förlängning")
+    moved = sitting.facts.at(first.place - 1)
+
+    act(sitting, move_paragraph, paragraph_id=moved.id, step=-1)
+
+    assert sitting.facts.by_id(moved.id).place == moved.place - 1
+    assert [row.paragraph_id for row in list_day_adjournments(db_session, [sitting.meeting.id])] == [first.id]

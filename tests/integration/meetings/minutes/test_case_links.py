@@ -1,7 +1,10 @@
 """The case of a §, and what the § says about an application."""
 
+from dataclasses import replace
+
 import pytest
 
+from app.association.organisation.domain.bodies import BodyKind
 from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services.submissions import withdraw_application
 from app.funding.casework.services.intake import resume_application
@@ -15,6 +18,7 @@ from app.meetings.minutes.services.decision import decision_clauses, rulings
 from app.meetings.minutes.services.paragraphs import case_links
 from app.meetings.minutes.services.voting import deliberation
 from tests.factories import board
+from tests.factories.people import create_body
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
 
 
@@ -84,3 +88,23 @@ def test_the_note_follows_withdrawals_until_the_secretary_rewords_it(db_session,
     resume_application(db_session, **about)
     assert sitting.about(heading).notes == "Sökanden ringde."
     assert application.state is ApplicationState.ON_AGENDA
+
+
+def test_a_day_that_its_month_does_not_have_is_a_warning(db_session, held_meeting):
+    decision_clauses.replace_typed_clauses(db_session, held_meeting.row(), ["förlänga avtalet till den 31 juni 2017"])
+
+    (warning,) = case_links.warn_of_named_cases(db_session, held_meeting.facts, held_meeting.about("Förlängning"))
+
+    assert (warning.code, warning.field) == ("freeze.impossible_day", "clauses")
+
+
+def test_only_the_boards_words_about_another_case_hold_its_payments(db_session, held_meeting, application):
+    decision_clauses.replace_typed_clauses(db_session, held_meeting.row(), [f"förlänga {application.name}"])
+    committee = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+
+    def says_payments_wait(facts):
+        (warning,) = case_links.warn_of_named_cases(db_session, facts, held_meeting.about("Förlängning"))
+        return "utbetalningar där väntar" in warning.sentence
+
+    assert says_payments_wait(held_meeting.facts)
+    assert not says_payments_wait(replace(held_meeting.facts, body_id=committee.id))

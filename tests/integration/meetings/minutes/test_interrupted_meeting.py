@@ -20,12 +20,15 @@ from app.meetings.agenda.services.meeting import planning
 from app.meetings.agenda.services.summons import send_summons
 from app.meetings.calendar.queries import list_public_meetings
 from app.meetings.minutes import exchange, models
+from app.meetings.minutes.domain.facts import PropositionFacts
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, MotionKind, StatementKind
+from app.meetings.minutes.domain.voting.question_wording import PROPOSAL, REJECTION
 from app.meetings.minutes.services.attendance import presence_changes
 from app.meetings.minutes.services.lifecycle import already_held, date_correction, not_held, undo_opening
 from app.meetings.minutes.services.lifecycle.open_and_close import close_meeting, open_meeting
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.paragraphs import paragraph_edits
+from app.meetings.minutes.services.voting.deliberation import save_proposition
 from app.reporting.year_end.queries import list_held_meetings
 from tests.factories import cycle
 from tests.integration.meetings.minutes.outcome_help import HeldMeeting
@@ -329,3 +332,13 @@ def test_taking_back_drops_absences_and_the_rulings_annex_but_not_the_proposals(
 
     assert [annex.title for annex in list_annexes(db_session, due.meeting.id)] == ["Förslag"]
     assert db_session.scalars(select(models.AttendanceChange)).all() == []
+
+
+def test_the_words_of_a_proposition_are_shown_before_an_opening_is_taken_back(held_meeting) -> None:
+    words = ["Ordföranden frågar om förslaget bifalls", "Ordföranden finner att det bifalls"]
+    proposition = PropositionFacts(0, asked=words[0], found=words[1], winner=PROPOSAL, loser=REJECTION)
+    held_meeting.do(save_proposition, proposition=proposition)
+
+    written = undo_opening.list_written(held_meeting.session, held_meeting.meeting)
+
+    assert [texts for _, texts in written if texts] == [words]

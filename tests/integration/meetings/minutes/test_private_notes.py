@@ -2,6 +2,7 @@
 
 import pytest
 
+from app.kernel.core.errors import DomainError
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.paragraphs import paragraph_edits, private_notes
 from tests.integration.meetings.minutes.test_editor_page import BUDGET_PLACE, WRITE
@@ -66,3 +67,10 @@ def test_a_note_whose_paragraph_is_removed_is_shown_beside_no_other(office, open
     office.post(f"{WRITE}/{paragraph.place}/ta-bort", data={"paragraph": paragraph.id})
 
     assert private_notes.map_notes(opened.session, opened.facts, opened.actor) == {}
+
+
+def test_an_empty_note_is_not_moved_into_the_text(opened, paragraph):
+    about = {"actor": opened.actor, "meeting": opened.meeting, "paragraph": paragraph}
+
+    with pytest.raises(DomainError, match=r"minutes\.note_empty"):
+        private_notes.move_into_text(opened.session, text=" ", version=0, **about)

@@ -3,8 +3,10 @@
 from datetime import date, time
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, update
 
+from app.association.organisation.models import Seat
+from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.services.meeting import planning
@@ -16,7 +18,9 @@ from app.meetings.minutes.domain.locking.freeze_checks import filter_blocking
 from app.meetings.minutes.domain.signatures.immediate_attestation import list_paragraph_signers
 from app.meetings.minutes.domain.signatures.signers import format_signed_spans, list_signers
 from app.meetings.minutes.domain.terms import ChangeKind, Outcome, SignerRole
+from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.services.attendance import presence_changes
+from app.meetings.minutes.services.attendance.roster import sync_roster_with_seats
 from app.meetings.minutes.services.decision import outcomes
 from app.meetings.minutes.services.lifecycle import adjournment_days, date_correction
 from app.meetings.minutes.services.locking import minutes_lock
@@ -225,3 +229,25 @@ def test_the_day_is_not_corrected_to_one_before_the_summons(db_session, world):
     cycle.open_with_duties(db_session, world, meeting)
     with pytest.raises(DomainError, match=r"meeting\.before_summons"):
         date_correction.correct_day(db_session, actor=None, meeting=meeting, held_on=date(2016, 10, 3))
+
+
+def test_a_new_departure_leaves_two_older_arrivals_for_the_secretary_to_choose_between(opened):
+    add_change(opened, "karin", ARRIVED, 59)
+    row = opened.session.get_one(Attendance, opened.attendee("karin"))
+    row.changes.append(  # as earlier releases stored it
+        presence_changes.build_change(
+            opened.session, opened.meeting, kind=ARRIVED, from_paragraph_id=opened.paragraph(61), to_paragraph_id=None
+        )
+    )
+
+    add_change(opened, "karin", LEFT, 63)
+
+    assert list_karins(opened) == [(ARRIVED, 3, None), (ARRIVED, 5, None), (LEFT, 7, None)]
+
+
+def test_a_substitute_who_serves_from_a_paragraph_does_not_become_a_ledamot_in_the_roster(opened):
+    add_change(opened, "rolf", ChangeKind.SERVING, 57, replaces_id=opened.attendee("anneli"))
+    opened.session.execute(update(Seat).filter_by(person_id=opened.user("rolf").person_id).values(role=Role.REGULAR))
+
+    with pytest.raises(DomainError, match=r"attendance\.still_serves"):
+        act(opened, sync_roster_with_seats)

@@ -155,3 +155,8 @@ def test_a_signed_ruling_that_never_took_effect_binds_the_statement(signed):
     assert list_accepted("first") == {signed}
     assert list_accepted("second") == {signed} & {Verdict.TABLE, Verdict.REFER_BACK}
     assert find_refusal(check, None, **situation) is None
+
+
+def test_a_decided_matter_is_not_decided_again_per_capsulam():
+    with pytest.raises(DomainError, match=r"authority\.not_pending"):
+        authority.PerCapsulam().check_open(SimpleNamespace(needs_meeting=False, is_undecided=False))

@@ -160,3 +160,11 @@ def test_a_wrong_check_code_is_reported_although_a_page_was_not_read():
 
     assert comparison.outcome is Outcome.DIFFERS
     assert [difference.paper for difference in comparison.differences] == ["3333-3333"]
+
+
+def test_a_misread_paragraph_number_is_no_difference():
+    before, after = "Styrelsen följer beslutet i", "från förra sammanträdet i november."
+
+    outcome, differences = check(write(f"{before} § 12 {after}"), f"{OPENING}\n{before} 3472 {after}", is_exact=False)
+
+    assert (outcome is Outcome.DIFFERS, differences) == (False, [])

@@ -18,6 +18,7 @@ from app.funding.applications.domain.call_form import Rhythm
 from app.funding.applications.domain.grant_changes import Change, Grant, Topic
 from app.funding.applications.domain.states import DecisionKind
 from app.funding.casework.domain.registration import choose_topic
+from app.funding.rulings.domain.clauses import build_clauses, iter_change_clauses
 from app.funding.rulings.domain.ruling import Ruling, Subject, build_change_lines, normalise_end_date, validate_ruling
 from app.funding.rulings.domain.terms import list_fields
 from app.kernel.core.errors import DomainError
@@ -169,3 +170,39 @@ def test_a_new_cost_without_more_money_is_not_registered_as_an_extension():
 
     with pytest.raises(DomainError, match=r"registering\.new_cost"):
         choose_topic(BEFORE, {"change": {"ends_on": "2019-06-30"}, "amounts": amounts})
+
+
+@pytest.mark.parametrize(
+    ("period", "typed", "code"),
+    [
+        ({"starts_on": "2017-02-01", "ends_on": "2018-06-30"}, {}, "registering.new_start"),
+        ({"ends_on": "2017-12-31"}, {"ore_2017_1": 10_000, "ore_2018_1": 60_000}, "grant.after_shortened_end"),
+    ],
+)
+def test_an_early_end_is_not_registered_with_a_new_start_or_with_money_after_it(period, typed, code):
+    amounts = grant_changes.build_initial_amounts(Change(Topic.MONEY, BEFORE)) | typed
+
+    with pytest.raises(DomainError) as refused:
+        choose_topic(BEFORE, {"change": period, "amounts": amounts})
+
+    assert refused.value.code == code
+
+
+def test_the_boards_own_grant_is_shortened_without_a_word_about_an_application():
+    subject = Subject("Älvby kommun", "Bron", starts_on=date(2017, 4, 3), ends_on=date(2018, 12, 31))
+    ruling = Ruling(DecisionKind.GRANT_IN_PART, {(2017, 0): 100_00}, ends_on=date(2017, 12, 31))
+
+    clauses = build_clauses(ruling, replace(subject, is_board_initiated=True), ())
+
+    assert clauses[-1].replace("\u00a0", " ") == "insatsen ska pågå till och med den 31 december 2017"
+
+
+def test_a_change_from_before_unspent_money_was_carried_keeps_its_wording():
+    change = Change(Topic.TIME, BEFORE)
+    after = replace(BEFORE, ends_on=date(2019, 6, 30))
+
+    def count_unspent(carries_from):
+        clauses = iter_change_clauses(replace(change, carries_from=carries_from), after, "Bron")
+        return sum("oförbrukade" in clause for clause in clauses)
+
+    assert (count_unspent(None), count_unspent(2018)) == (0, 1)

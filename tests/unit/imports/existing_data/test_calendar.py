@@ -1,5 +1,7 @@
 """Board meetings are distinguished from other days, however the calendar is written."""
 
+from datetime import date
+
 import pytest
 
 from app.imports.existing_data.domain.rows import Context
@@ -167,3 +169,11 @@ def test_a_day_without_a_year_that_fits_nowhere_in_the_order_is_doubted():
 
 def test_only_a_day_and_a_month_lack_a_year():
     assert [lacks_year(text) for text in ("29 februari", "2026-02-13", "ej bestämt")] == [True, False, False]
+
+
+def test_a_week_number_is_not_taken_for_a_day():
+    text = "Datum;Tid;Plats\n2026-01-13;9-12;Kansliet\nv. 12;9-12;Kansliet"
+
+    rows = KIND.rows(read_pasted_text(text), Context())
+
+    assert [row["held_on"] for row in rows] == [date(2026, 1, 13), None]

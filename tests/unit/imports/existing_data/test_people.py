@@ -267,3 +267,8 @@ def test_a_note_under_the_table_about_somebodys_term_is_a_doubt_on_that_row():
     rows = KIND.rows(Source("fil.docx", SourceFormat.WORD, (table, note)), KNOWN)
 
     assert [row.doubts.get("") for row in rows] == [f"Det står också ”{note.text}”. Stämmer uppdraget?", None]
+
+
+def test_the_email_tells_which_name_comes_first_beside_a_comma():
+    assert split_name("Anna, Ek", "anna.ek@af.example") == ("Anna", "Ek", True)
+    assert split_name("Ek, Anna", "anna.ek@af.example") == ("Anna", "Ek", True)

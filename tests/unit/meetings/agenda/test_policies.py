@@ -1,12 +1,22 @@
 """Who may do what with a meeting, role by role and before and after the summons."""
 
+from datetime import date
+from types import SimpleNamespace
+
 import pytest
 
-from app.kernel.core.actor import Actor, Role
+from app.kernel.core.actor import Actor, ComingSeat, Role
 from app.meetings.agenda.domain.items.agenda import ItemAccess
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER, WRITE_ITEM
+from app.meetings.agenda.policies import (
+    PLAN_MEETINGS,
+    READ_AGENDA,
+    READ_MEETINGS,
+    WISH_MATTER,
+    WRITE_ITEM,
+    is_summoned_ahead,
+)
 
 R, S = Role, MeetingState
 BOARD, OTHER = 1, 2
@@ -86,3 +96,11 @@ def test_item_is_editable_by_the_office_and_its_co_authors(role):
     assert WRITE_ITEM.allows(user, ItemAccess(frozenset({user.person_id})))
     assert WRITE_ITEM.allows(user, ItemAccess()) is (role in {R.DIRECTOR, R.ADMINISTRATOR})
     assert not WRITE_ITEM.allows(None, ItemAccess())
+
+
+def test_a_coming_member_reads_a_summoned_meeting_of_the_term_but_no_list_of_held_ones():
+    actor = Actor(1, 1, "Åsa", coming_seats=frozenset({ComingSeat(BOARD, date(2019, 4, 1), None)}))
+    values = {"body_id": BOARD, "state": S.SUMMONED, "held_on": date(2019, 4, 5)}
+
+    assert is_summoned_ahead(actor, Meeting(calendar_sequence=0, **values))
+    assert not is_summoned_ahead(actor, SimpleNamespace(**values))

@@ -1,6 +1,7 @@
 """The indicator tables of two real årsredovisningar: the same figures, and none of their faults."""
 
 import csv
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -8,9 +9,9 @@ import pytest
 from app.funding.figures.domain.measures import Gender
 from app.kernel.text.rich.rich_text import RichText
 from app.reporting.indicators.domain.entries import FigureEntry, Source
-from app.reporting.indicators.domain.key_figures import Share
+from app.reporting.indicators.domain.key_figures import KeyFigure, Question, Share
 from app.reporting.indicators.domain.pasted_results import parse_pasted_results
-from app.reporting.indicators.domain.report import SUMMARY, Report
+from app.reporting.indicators.domain.report import OWN, SUMMARY, Report
 from app.reporting.indicators.domain.results import Trend, aggregate_results, compute_trend, list_implausible_figures
 
 TEXT = (Path(__file__).parents[3] / "data" / "indicators_2021.tsv").read_text(encoding="utf-8")
@@ -187,3 +188,21 @@ def test_a_formatted_comment_keeps_its_formats_after_the_label():
         heading,
     ]
     assert read_blocks(heading) == [{"stycke": "Kommentar:", "utseende": [bold]}, heading]
+
+
+def test_an_own_question_without_a_scale_has_a_chart_and_no_table():
+    report = build_report([])
+    question = Question("egen-1", "deltagare", "Deltagare", "Hur fick du veta om insatsen?", answers=("Brev", "Samtal"))
+    now = replace(report.now, figures={question: KeyFigure(question, {Gender.ALL: Share(0, 10)}, spread=(4, 6))})
+
+    parts = replace(report, now=now).chapter(OWN).parts
+
+    assert [type(part).__name__ for part in parts] == ["Chart"]
+
+
+def test_a_suggested_count_gives_the_per_cent_when_it_is_rounded():
+    row = [*ROWS[7][:4], "23", "63 %", "", "", *ROWS[7][8:]]  # 14 of 22 is 63.6, which only cutting makes 63
+
+    (refusal,) = read("\n".join([HEAD, "\t".join(row)])).left
+
+    assert "15 av 24" in refusal

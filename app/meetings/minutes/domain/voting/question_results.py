@@ -232,7 +232,9 @@ def find_contradiction(paragraph: ParagraphFacts, standing: Standing) -> Answer 
         answers = [
             answer
             for answer in standing.answers
-            if all(side in MAIN_QUESTION.sides or _replaces_part(paragraph, key, side) for side in answer.question.sides)
+            if all(
+                side in MAIN_QUESTION.sides or _replaces_part(paragraph, key, side) for side in answer.question.sides
+            )
         ]
         circular = [answer for answer in answers if answer.winner in _list_beaten(answers, answer.loser)]
         if circular and len(answers) > len({side for answer in answers for side in answer.question.sides}):
