@@ -16,7 +16,7 @@ from app.decisions.matters.services import audit, find_matter, invariants, late_
 from app.funding.applications.domain.states import ApplicationState, DecisionKind
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.domain.items.agenda import ItemKind
-from app.meetings.agenda.models import AgendaItem
+from app.meetings.agenda.models import AgendaItem, WaitingMatter
 from app.meetings.agenda.services.items import agenda
 from app.meetings.minutes.domain.decision.standard_clauses import NOTED_CLAUSE, Ending, outcome_clause
 from app.meetings.minutes.domain.terms import Outcome
@@ -241,3 +241,16 @@ def test_a_matter_cannot_move_to_another_agenda_once_its_meeting_has_begun(db_se
 
     with pytest.raises(DomainError, match=r"matter\.meeting_begun"):
         lifecycle.place_on_agenda(matter, actor=cycle.office(world), meeting_id=later.id, proposal=proposal)
+
+
+def test_an_application_that_an_earlier_release_tabled_in_words_waits_once(db_session, world):
+    application = board.create_ready_application(db_session, world)
+    meeting = board.summon_and_open(db_session, world, board.place_on_agenda(db_session, world, application))
+    (paragraph,) = (row for row in cycle.load_minutes_facts(db_session, meeting).paragraphs if row.case_id)
+    about = {"actor": cycle.office(world), "meeting": meeting, "paragraph_id": paragraph.id}
+    outcomes.set_outcome(db_session, outcome=Outcome.TABLED, **about)
+
+    earlier_release.attest_as_text(db_session, world, meeting, application.case_id)
+
+    assert application.state is ApplicationState.READY_FOR_BOARD
+    assert db_session.scalars(select(WaitingMatter)).all() == []

@@ -14,6 +14,7 @@ from app.kernel.database import audit_chain, audit_log, db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain.meeting.states import MeetingState
 from app.meetings.minutes import exchange, queries, services
+from app.meetings.minutes.queries import frozen_versions
 from app.meetings.minutes.services.locking import minutes_lock
 from app.meetings.minutes.services.signatures import attestation
 from app.meetings.signing import services as signing
@@ -234,3 +235,16 @@ def test_only_a_legacy_import_of_attested_minutes_excuses_a_missing_log_row(db_s
     audit_log.Recorder("minutes")(db_session, None, meeting, "import", "läste in", sha256=[version.sha256], **details)
 
     assert len(attestation.verify_minutes(db_session)[1].findings) == missed
+
+
+def test_a_second_import_logs_only_its_own_signatures(app, db_session, shared_database, world):
+    days = (date(2016, 10, 18), cycle.HELD)
+    signatures = sum(len(cycle.create_attested_minutes(db_session, world, day)[1].attestations) for day in days)
+    db_session.commit()
+    exports = [exchange.export_meeting(db_session, day) for day in days]
+    session = reset_database(app, db_session, shared_database)
+
+    for content in exports:
+        exchange.import_meeting(session, actor=None, content=content)
+
+    assert len(frozen_versions.list_audit_entries(session, "minutes.attested")) == signatures
