@@ -155,7 +155,7 @@ def validate_repaid_lines(debt: Debt, amounts: Mapping[Key, int]) -> None:
     repaid_by_claim = split_repayment(amounts, debt.claims)
     for claim in debt.claims:
         if claim.claim_id in repaid_by_claim:
-            years.update(claim.years)
+            years.update(year for year, ore in claim.years.items() if ore)
     for line in after.lines:
         if line.owed and line.key.year in years:
             owed = format_kronor(debt.account.get_line(line.key).owed)

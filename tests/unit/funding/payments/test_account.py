@@ -230,6 +230,7 @@ def test_a_debt_of_another_year_does_not_stop_the_repayment_of_a_claim():
     owing = Account(lines, {(1, 2017): 800, (1, 2018): 500})
 
     validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, {2018: 50})]), {NEXT: 50})
+    validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, {2017: 0, 2018: 50})]), {NEXT: 50})  # its 2017 is repaid
     with pytest.raises(DomainError, match="repaid_line"):
         validate_repaid_lines(Debt(owing, [OpenClaim(1, 50, {2017: 50})]), {NEXT: 50})
 
