@@ -3,10 +3,13 @@
 from copy import deepcopy
 from datetime import date, time, timedelta
 
+from sqlalchemy import select
+
 from app.association.organisation.queries import seats as seat_queries
 from app.association.organisation.queries import settings as settings_queries
 from app.association.organisation.services import departures, seat_takeover
 from app.association.organisation.services.board_size import confirm_board_seats
+from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.funding.applications.domain.states import ApplicationState
 from app.funding.applying.services import submissions
 from app.funding.casework.services import intake
@@ -44,7 +47,8 @@ DAY = timedelta(days=1)
 
 
 def _list_held_days(office):
-    return [meeting.decided_on for meeting in office.meetings if meeting.state not in {*BEFORE_OPENING, "cancelled"}]
+    held = [meeting.decided_on for meeting in office.meetings if meeting.state not in {*BEFORE_OPENING, "cancelled"}]
+    return [*held, *office.session.scalars(select(PerCapsulamDecision.decided_on).filter_by(carried=True))]
 
 
 def _list_staying(office, *, substitutes):
@@ -55,7 +59,7 @@ def _list_staying(office, *, substitutes):
 
 @action(2, lambda office: _list_staying(office, substitutes=False), steps_in=(False, False, True))
 def resign(office, tenure, steps_in):
-    """Her last day is yesterday, unless the board has met today."""
+    """Her last day is yesterday, unless the board has met or decided per capsulam today."""
     session, today = office.session, clock.today()
     last_day = today if today in _list_held_days(office) else today - DAY
     seats = seat_queries.list_person_seats(session, tenure.person_id)
