@@ -34,7 +34,7 @@ from tests.integration.decisions.matters.actions.deciding import (
     undo,
 )
 from tests.integration.decisions.matters.actions.mishaps import give_up, undo_call_off
-from tests.integration.decisions.matters.actions.preparing import list_budget
+from tests.integration.decisions.matters.actions.preparing import list_budget, mark_present
 from tests.integration.decisions.matters.actions.registry import (
     BOOLEANS,
     KR,
@@ -243,7 +243,13 @@ def _let_it_lapse(office, paragraph, _problem, _yes):
     drop(office, paragraph)
 
 
+def _mark_too_few(office, paragraph, _problem, _yes):
+    holders = list(model.map_holders(office.tenures, paragraph.meeting.day).values())
+    mark_present(office, paragraph.meeting, set(holders[: model.QUORUM - 1]))
+
+
 ADVICE = {
+    "Rätta närvaron eller utfallet": _mark_too_few,
     "en fråga om beslutet är obesvarad": lambda office, paragraph, *_: confirm(office, paragraph),
     "Lägg till propositionen": _put_next,
     "som avgjorde ärendet": _put_main_question,
