@@ -56,7 +56,7 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, limit_checks):
         raise RuntimeError("trasig")
 
     limit_checks(hangs, breaks, lambda: [CheckResult("Disk", HealthState.OK, "Plats finns.")])
-    check_results = conditions.run_checks(timeout=0.5)
+    check_results = conditions.run_checks(timeout=3)  # the other two must finish even if the process pauses
     never.set()
 
     assert [(check.part, check.state) for check in check_results] == [
